@@ -6,7 +6,8 @@ namespace LockActors.Redis.Scripts;
 /// variable or function would cost Redis time in every call.</summary>
 /// <remarks>Each of the <see cref="LeaseVerbs"/> has these macros, in which <c>at</c> is the index of its first
 /// argument: <c>PLACE.LETTER</c>; <c>PLACE.ARITY</c>, its numbers of keys and arguments; <c>PLACE.ARGUMENTS(at)</c>;
-/// and one for each argument, such as <c>PLACE.old_left(at)</c>.</remarks>
+/// and one for each argument, such as <c>PLACE.old_left(at)</c>. The macros that begin with <c>RECORD_</c> are the
+/// <see cref="FenceRecordPatterns"/>.</remarks>
 internal static partial class LuaMacros
 {
     private const int LeaseIdDigits = 32;
@@ -14,7 +15,9 @@ internal static partial class LuaMacros
     /// <summary>The last digits of the id of every shared lease.</summary>
     private const string SharedSuffix = "000000000000";
 
-    private static readonly Dictionary<string, string> Constants = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> Constants = new(
+        FenceRecordPatterns.ByMacro.Select(static each => KeyValuePair.Create(each.Key, Quoted(each.Value))),
+        StringComparer.Ordinal)
     {
         ["HELD_BY_OTHER"] = Result(MasterResultCode.HeldByOther),
         ["FENCE_TOO_LOW"] = Result(MasterResultCode.FenceTooLow),
@@ -38,6 +41,9 @@ internal static partial class LuaMacros
         ["NOT_SHARED"] = Quoted(VerbArguments.NotShared),
         ["ALL_LEASES"] = Quoted(VerbArguments.AllLeases),
         ["PLACEHOLDER"] = Quoted(LeaseScripts.Placeholder),
+
+        // A script compares this with a number that it has parsed.
+        ["CHECK_ONLY_TTL"] = $"{VerbArguments.CheckOnlyTtl}",
 
         // The suffix has no quotes, so that it can be a part of a pattern.
         ["SHARED_SUFFIX"] = SharedSuffix,

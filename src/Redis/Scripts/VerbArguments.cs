@@ -10,6 +10,9 @@ internal struct VerbArguments(LeaseVerb verb)
 
     public const int AnyEpoch = 0;
 
+    /// <summary>As the TTL of an extension: it only checks that the lease exists.</summary>
+    public const int CheckOnlyTtl = 1;
+
     /// <summary>As the time that a request has waited: it is a try-acquire.</summary>
     public const int NoWait = -1;
 

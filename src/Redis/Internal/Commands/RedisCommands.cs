@@ -212,7 +212,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         new(verb)
         {
             [Arg.Lease] = ValueOf(effect.Lease),
-            [Arg.Ttl] = Milliseconds(effect.Ttl),
+            [Arg.Ttl] = effect.Ttl > TimeSpan.Zero ? Milliseconds(effect.Ttl) : VerbArguments.CheckOnlyTtl,
             [Arg.Last] = effect.LastToken.Value,
             [Arg.Text] = FenceRecord.Of(effect),
             [Arg.Retention] = Retention(effect),

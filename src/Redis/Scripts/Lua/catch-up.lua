@@ -90,12 +90,12 @@ local function at_least(ttl, key) return string.format('%.0f', math.max(1, tonum
 -- is neither stays. A ttl of -1 means no expiry.
 local function raise(key, text, ttl)
   local function counter_of(record)
-    local counter = tonumber(string.match(record, '^%d+')) or 0
+    local counter = tonumber(string.match(record, RECORD_LAST)) or 0
     return counter > 9007199254740991 and 0 or counter
   end
   local own, left = read(key)
-  if left ~= -2 and not (string.find(own, '^%d+$') or string.find(own, '^%d+|%d+|')) then return end
-  local completes_own = string.find(own, '^%d+|%d+|$') and #text > #own and string.sub(text, 1, #own) == own
+  if left ~= -2 and not (string.find(own, RECORD_IS_ONLY_LAST) or string.find(own, RECORD_HAS_TOKENS)) then return end
+  local completes_own = string.find(own, RECORD_IS_ONLY_TOKENS) and #text > #own and string.sub(text, 1, #own) == own
   if counter_of(text) <= counter_of(own) and not completes_own then return end
   if ttl == ANY then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
 end

@@ -10,14 +10,14 @@ local function lease_verbs()
 
   -- Parses the lease's first token from a fence record.
   function verbs.first_token(text)
-    return tonumber(string.match(text or '', '^%d+|(%d+)'))
+    return tonumber(string.match(text or '', RECORD_FIRST))
   end
 
   -- Adds tokens to the fencing counter, raises it to at least last, and returns it. It never lowers the counter.
   -- text: the record that describes the lease from now on.
   function verbs.raise(fence, counter, more, last, text, retention)
     counter = math.max(counter + more, tonumber(last))
-    text = string.format('%.0f', counter) .. (string.match(text, '|.*') or '')
+    text = string.format('%.0f', counter) .. (string.match(text, RECORD_AFTER_LAST) or '')
     redis.call('SET', fence, text, 'PX', fence_ttl(fence, retention))
     return counter
   end
@@ -33,33 +33,49 @@ local function lease_verbs()
   end
 
   -- Whether two fence records describe the same lease, but name different holders.
-  local function is_renamed(known, text)
+  local function has_new_holder(known, text)
     if not known or known == text then return false end
-    local parts = '^%d+(|%d+|%x+|%x+|%x*|)(.*)'
-    local lease, name = string.match(known, parts)
-    local new_lease, new_name = string.match(text, parts)
-    return lease == new_lease and name ~= new_name
+    local grant, holder = string.match(known, RECORD_GRANT_AND_HOLDER)
+    local new_grant, new_holder = string.match(text, RECORD_GRANT_AND_HOLDER)
+    return grant == new_grant and holder ~= new_holder
   end
 
   -- Extends a lease. Guarantees: it never overwrites a live lease of another holder, and it shortens a lease only if
   -- the clock went back. With PUT_BACK it never restores a lease that was released, revoked or succeeded by another.
-  -- ttl: the new TTL, or 1 to check only that the lease exists.
-  -- if_missing: a MissingLeasePolicy, for a lease that Redis does not have.
-  -- more: how many tokens to add. last includes them.
-  -- longest: the longest possible TTL. With more time left the clock went back, and the TTL is reset unless another
-  --   process has claimed the lease.
-  -- old: a lease that ended before this one and may be replaced, or empty.
-  -- former, most_left: the lease's previous id, which is replaced (or empty), and the most time that it may have left.
-  -- epoch: as for is_claimed(), or nothing.
+  --
+  -- That last guarantee assumes that the fence has survived, because only its counter shows that the lease has ended.
+  -- If Redis has lost the fence too, an ended lease looks like a lost one, and is restored if it is still renewed.
+  -- Only a loss by eviction is detected here.
+  --
+  -- The arguments form four groups, with one line each. They are not tables, which each renewal would have to allocate.
+  -- The lease and its fence:
+  --   ttl: the new TTL, or CHECK_ONLY_TTL to check only that the lease exists.
+  --   last, more: its last token, and how many tokens to add. last includes them.
+  --   text, retention: its fence record, and the TTL of that.
+  --   longest: the longest possible TTL. With more time left the clock went back, and the TTL is reset unless another
+  --     process has claimed the lease.
+  -- If Redis does not have the lease:
+  --   if_missing: a MissingLeasePolicy.
+  --   old: a lease that ended before this one and may be replaced, or empty.
+  -- If the lease gets a new id:
+  --   former, most_left: its previous id, which is replaced (or empty), and the most time that it may have left.
+  -- If another process may have claimed the lease:
+  --   epoch: as for is_claimed(), or nothing.
   function verbs.extend(
-      lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left, epoch)
+      lock, fence, lease, ttl, last, text, retention, more, longest,
+      if_missing, old,
+      former, most_left,
+      epoch)
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then return {HELD_BY_OTHER, redis.call('PTTL', lock), 0} end
     -- A placeholder may stand for this very lease, so it does not show that the lease has ended.
     if held == PLACEHOLDER then return {NO_VOTE, 0, 0} end
     local known, counter = read_fence(fence)
+    local extends = tonumber(ttl) > CHECK_ONLY_TTL
+
+    -- The lock has the lease under its previous id. An extension gives it the new id, and a new record below.
     if former ~= '' and held == former then
-      if tonumber(ttl) > 1 then
+      if extends then
         local left = redis.call('PTTL', lock)
         if left > tonumber(most_left) then return {HELD_BY_OTHER, left, counter} end
         if counter > tonumber(last) then return {FENCE_TOO_LOW, 0, counter} end
@@ -68,31 +84,40 @@ local function lease_verbs()
       end
       held = lease
     end
+
+    -- The lock has the lease. This is the usual case.
     if held == lease then
       local left = redis.call('PTTL', lock)
       if epoch and is_claimed(lock, lease, known, epoch) then return {HELD_BY_OTHER, left, counter} end
       local is_overlong = left > tonumber(longest) and counter <= tonumber(last)
-      if tonumber(ttl) > 1 and (left < tonumber(ttl) or is_overlong) then redis.call('PEXPIRE', lock, ttl) end
-      local has_changed = string.find(text, '^%d+|%d+|%x+|%x+%+') or (tonumber(ttl) > 1 and is_renamed(known, text))
-      if not known or has_changed or more ~= '0' or counter < tonumber(last) then
-        verbs.raise(fence, counter, more, last, not has_changed and known or text, retention)
+      if extends and (left < tonumber(ttl) or is_overlong) then redis.call('PEXPIRE', lock, ttl) end
+      local replaces_record = not known or string.find(text, RECORD_IS_REENTERED)
+        or (extends and has_new_holder(known, text))
+      local raises_counter = more ~= '0' or counter < tonumber(last)
+      if replaces_record or raises_counter then
+        verbs.raise(fence, counter, more, last, replaces_record and text or known, retention)
       else
         redis.call('PEXPIRE', fence, fence_ttl(fence, retention))
       end
       return true
     end
-    if held and if_missing == PUT_BACK and shared_verbs().drop_ended(lock, fence, text) then held = false end
-    if held and (if_missing ~= PUT_BACK or held ~= old) then
-      return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
-    end
+
+    -- The lock has another value. Only a lease that is put back replaces one, and only one that is known to have ended.
+    local puts_back = if_missing == PUT_BACK
+    if held and puts_back and shared_verbs().drop_ended(lock, fence, text) then held = false end
+    if held and not (puts_back and held == old) then return {HELD_BY_OTHER, redis.call('PTTL', lock), counter} end
+
+    -- The lease is missing, and nothing is in its way.
     if if_missing == REFUSE then return {ABSENT, 0, counter} end
-    local first = verbs.first_token(text)
     -- Another holder may have had the lock after an eviction, and its fence may have been evicted too.
-    if if_missing == PUT_BACK and not held and evicted_keys() then
+    if puts_back and not held and evicted_keys() then
       return {evicted == 'allkeys' and MAY_BE_EVICTED or ABSENT, 0, counter}
     end
-    if if_missing == PUT_BACK and counter >= first then return {ABSENT, 0, counter} end
-    if counter > first and verbs.first_token(known) ~= first then return {FENCE_TOO_LOW, 0, counter} end
+    local first = verbs.first_token(text)
+    -- A fence that has counted the lease shows that Redis did not lose it, so it has ended.
+    if puts_back and counter >= first then return {ABSENT, 0, counter} end
+    local has_successor = counter > first and verbs.first_token(known) ~= first
+    if has_successor then return {FENCE_TOO_LOW, 0, counter} end
     redis.call('SET', lock, lease, 'PX', ttl)
     verbs.raise(fence, counter, more, last, text, retention)
     return {PLACED_AGAIN, 0, counter}
@@ -120,7 +145,7 @@ local function lease_verbs()
     local state = {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or ''}
     if held and string.find(held, 'SHARED_SUFFIX') then
       state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock)
-    elseif held and string.find(state[3], '^%d+|%d+|%x+|[%x+]+|%x+|') then
+    elseif held and string.find(state[3], RECORD_HAS_SCOPE) then
       state[4], state[5] = 0, journal_verbs().read_holds(lock, held)
     end
     return state

@@ -197,7 +197,7 @@ function shared_verbs()
       local is_next = again or not others[1] or now - tonumber(waited) <= others[1][1]
       local record, counter = read_fence(fence)
       -- A plain id, such as an empty GUID, may be an application's value unless another key shows a shared lease.
-      local is_ours = again or limit > 0 or all[2] or is_shared_id(string.match(record or '', '^%d+|%d+|(%x+)'))
+      local is_ours = again or limit > 0 or all[2] or is_shared_id(string.match(record or '', RECORD_LEASE))
         or noted_master(lock)
       if is_ours and is_next and (limit == 0 or served > 0) then
         all[again or #all + 1] = {lease, now + ttl, quota, mixes}
@@ -237,7 +237,7 @@ function shared_verbs()
   -- shortens: 1 if the TTL replaces a longer one, provided that the lease still has its former id.
   -- holders_limit: the fixed limit of its holders, -1 if they have none, or 0 if that is unknown.
   function verbs.extend(
-      lock, fence, wait_queue, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left,
+      lock, fence, wait_queue, lease, ttl, last, text, retention, more, longest, if_missing, old, former, most_left,
       ticket, channel, limit, quotas, in_use, shortens, holders_limit)
     local now, all, stored_limit = read_shares(lock)
     local limit, asks_mixed = read_limit(limit)
@@ -246,7 +246,7 @@ function shared_verbs()
     local own = find(all, lease)
     if not own and former ~= '' then
       own = find(all, former)
-      if own and all[2] and tonumber(ttl) > 1 and all[own][2] - now > tonumber(most_left) then
+      if own and all[2] and tonumber(ttl) > CHECK_ONLY_TTL and all[own][2] - now > tonumber(most_left) then
         return {HELD_BY_OTHER, all[own][2] - now, 0}
       end
     end
@@ -268,7 +268,7 @@ function shared_verbs()
       counter = lease_verbs().raise(fence, counter, more, last, record or text, retention)
       local others_wait = stored_limit > 0 and queues.live_entries(wait_queue, now, ticket)[1]
       local serves_all = false
-      if tonumber(ttl) > 1 then
+      if tonumber(ttl) > CHECK_ONLY_TTL then
         -- Without an entry, Redis has lost this lease, and other services have restored theirs already.
         own = own or #all + 1
         local before = all[own] or {lease, 0, 0}
@@ -290,9 +290,9 @@ function shared_verbs()
       reply = true
     else
       reply = lease_verbs().extend(
-        lock, fence, lease, ttl, last, text, retention, if_missing, more, longest, old, former, most_left)
+        lock, fence, lease, ttl, last, text, retention, more, longest, if_missing, old, former, most_left)
       if shortens and reply == true then redis.call('PEXPIRE', lock, ttl) end
-      if tonumber(ttl) > 1 and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
+      if tonumber(ttl) > CHECK_ONLY_TTL and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
       -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.
       if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
         write(lock, {{lease, now + ttl, permits, holders_limit < 0}}, now, holders_limit > 0 and holders_limit or limit)

@@ -18,7 +18,7 @@ local function try_place(lock, fence, lease, ttl, first, text, retention, mark)
     local before = try('SET', fence, text, 'PX', left - retention > 0 and left or retention, 'GET')
     if type(before) == 'string' then
       -- Numbers with equally many digits compare as texts, which is faster than parsing them.
-      if sub(before, #first + 1, #first + 1) == '|' and before < first then return true end
+      if sub(before, #first + 1, #first + 1) == RECORD_SEPARATOR and before < first then return true end
       try('SET', fence, before, 'PX', left)
     elseif not before then
       try('DEL', fence)
@@ -36,7 +36,7 @@ local function try_release(lease, lock, wait_queue, fence, unshared)
   if values[1] ~= lease or values[2] then return false end
   if fence then
     -- An instance that has claimed the lease has added a token to it.
-    local last, first = string.match(values[3] or '', '^(%d+)|(%d+)|')
+    local last, first = string.match(values[3] or '', RECORD_LAST_AND_FIRST)
     if not last or (last == first and 1 or last - first + 1) - unshared ~= 0 then return false end
   end
   if try('DEL', lock) ~= 1 then return false end

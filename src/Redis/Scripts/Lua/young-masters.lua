@@ -36,7 +36,7 @@ local function on_young_master(verb, role, ttl, first)
       local was_held = is_held()
       if (is_marked(lease) and not was_held) or not write('young', with_lease) then return {NO_VOTE, 0, 0} end
       local known, counter = read_fence(fence)
-      local is_ours = held == string.match(known or '', '^%d+|%d+|(%x+)') or is_marked(held)
+      local is_ours = held == string.match(known or '', RECORD_LEASE) or is_marked(held)
       if is_ours and not was_held and counter < tonumber(ARGV[first + 2]) then redis.call('DEL', lock) end
     end
     local reply = verb(lock, fence, ...)
