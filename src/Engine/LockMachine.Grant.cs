@@ -203,21 +203,22 @@ public sealed partial class LockMachine
         ReturnToQueue(granting);
     }
 
-    /// <summary>Tries the ways in which the stored lease may be no obstacle, and otherwise waits for it.</summary>
+    /// <summary>Handles a grant that a stored lease has refused. The request waits for that lease, unless it may hold,
+    /// join, replace or recall it.</summary>
     private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
         _presumedExpiries = null;
 
         // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
         var mayBeClaimed = MayHaveOtherHolders(effect.Old);
-        var isWorthLoading = mayBeClaimed || (_recorder is not null && refusal.HasMetLeaseOf(Service));
-        if ((isWorthLoading && !granting.HasLoadedAfterRefusal) || MayHoldElsewhere(granting) || HasWaiterThatMayHold)
+        var mayHaveRoom = mayBeClaimed || MayJoinLeaseOfOwnService(refusal);
+        if ((mayHaveRoom && !granting.HasLoadedAfterRefusal) || MayHoldElsewhere(granting) || HasWaiterThatMayHold)
         {
             LoadAfterRefusal(granting);
         }
-        else if (_limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(effect) == true)
+        else if (MayHaveMetLastLease(effect, refusal))
         {
-            ReplaceLastLease(granting, effect, Ended);
+            ReplaceLastLease(granting, effect, Ended!);
         }
         else if (granting.NextTry(refusal.Tag, Now) is { } afterRecall)
         {
@@ -233,6 +234,16 @@ public sealed partial class LockMachine
             }
         }
     }
+
+    /// <summary>Whether the stored lease is a shared one of this service, whose holders a load would find in its
+    /// journal.</summary>
+    private bool MayJoinLeaseOfOwnService(in StoreRefusal refusal) =>
+        HasJournaledHolders && refusal.HasMetLeaseOf(Service);
+
+    /// <summary>Whether the stored lease may be the last one that ended here, because it lasts longer than any can.
+    /// </summary>
+    private bool MayHaveMetLastLease(in StoreEffect refused, in StoreRefusal refusal) =>
+        _limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(refused) == true;
 
     private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MayHoldElsewhere);
 

@@ -19,8 +19,11 @@ public readonly record struct StoreRefusal(
     /// <param name="limit">The limit that is in use.</param>
     public static StoreRefusal OtherLimit(long limit) => new(StoreRefusalKind.OtherLimit, Fence: new(limit));
 
+    /// <summary>Whether the store has another lease, or another epoch of this one.</summary>
+    internal bool ShowsOtherLease() => Kind == StoreRefusalKind.HeldByOther;
+
     /// <summary>Whether a grant has met a shared lease that another activation of its service wrote.</summary>
-    internal bool HasMetLeaseOf(uint service) => Kind == StoreRefusalKind.HeldByOther && Tag == new CacheTag(service);
+    internal bool HasMetLeaseOf(uint service) => ShowsOtherLease() && Tag == new CacheTag(service);
 
     /// <summary>Whether the previous owner of a shared lease issued a token after the lease was loaded.</summary>
     internal bool ShowsLaterToken(in StoreEffect claim) => claim.Old.IsOfGroup && Kind == StoreRefusalKind.FenceTooLow;
