@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using LockActors.Monitoring;
 
 namespace LockActors;
@@ -9,7 +8,7 @@ namespace LockActors;
 /// <remarks>Expected outcomes are returned, not thrown. Every outcome except <c>Unavailable</c> is definite. Methods
 /// throw <see cref="OperationCanceledException"/> when cancelled; read-only methods throw
 /// <see cref="LockUnavailableException"/> when the service does not respond.</remarks>
-public interface ILockService
+public partial interface ILockService
 {
     /// <summary>Acquires a lock, waiting in the queue if the request allows it. Failed attempts are retried with the
     /// same request id until the wait timeout. If no reply arrives, the request is cancelled so that it leaves no lease
@@ -70,20 +69,6 @@ public interface ILockService
         }
 
         return replies;
-    }
-
-    /// <summary>Obsolete. Equivalent to <see cref="RenewAsync"/>.</summary>
-    /// <param name="key">The lock key.</param>
-    /// <param name="claim">The granted lease.</param>
-    /// <param name="ttl">The new time to live, within <see cref="LockLimits"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait for the reply.</param>
-    [Obsolete("Use RenewAsync.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ValueTask<RenewReply> ReclaimAsync(
-        LockKey key, LeaseClaim claim, TimeSpan ttl, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(claim);
-        return RenewAsync(key, claim.LeaseId, ttl, cancellationToken);
     }
 
     /// <summary>Releases one hold of a lease. A re-entrant lease can have several holds; releasing the last one frees

@@ -8,10 +8,6 @@ internal static class ArgumentParser
     /// <summary>Hides a word from the parser. No argument of a process can contain it.</summary>
     private const char Mask = '\0';
 
-    /// <summary>The options that earlier releases did not know, and passed on to the command of <c>run</c> even without
-    /// '--' before it.</summary>
-    private static readonly string[] LaterOptions = ["--store", "--key-prefix", "--max-ttl", "--redis-young"];
-
     /// <summary>Disables response files and bundling, because a key may start with '@' or look like '-abc'.</summary>
     public static ParserConfiguration Configuration =>
         new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
@@ -33,9 +29,9 @@ internal static class ArgumentParser
     private static string[] Correct(RootCommand root, List<string> before, string word)
     {
         var name = word.Split('=', ':')[0];
-        var isLater = LaterOptions.Contains(name);
+        var isPassedOn = PassedOnOptions.Contains(name);
         var isEmpty = word.StartsWith("--", StringComparison.Ordinal) && word == $"{name}=";
-        if (!isLater && !isEmpty)
+        if (!isPassedOn && !isEmpty)
         {
             return [word];
         }
@@ -43,7 +39,7 @@ internal static class ArgumentParser
         var parsed = root.Parse(before, Configuration).CommandResult;
         var hasCommandBegun = parsed.Command.Arguments is [_, Argument<string[]> command]
             && parsed.GetResult(command) is { Tokens.Count: > 0 };
-        if (isLater && hasCommandBegun)
+        if (isPassedOn && hasCommandBegun)
         {
             return [Mask + word];
         }

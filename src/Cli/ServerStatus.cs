@@ -118,10 +118,8 @@ internal sealed record ServerStatus
     private static string Describe(LockCluster cluster)
     {
         var voting = cluster.Masters.Count(static master => master.Votes);
-        return cluster.Store switch
+        return OutdatedServers.StoreOf(cluster) switch
         {
-            // A server of an earlier release reports "none" when no silo answers.
-            "none" when !cluster.Members.Any(static member => member.Answered) => UnknownStore,
             "none" => "none: leases are in the memory of the silos",
             "unknown" => UnknownStore,
             "redlock" => $"redlock, {voting} of {cluster.Masters.Count} masters vote",

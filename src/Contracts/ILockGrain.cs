@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Orleans.Concurrency;
 
 namespace LockActors.Contracts;
@@ -10,7 +9,7 @@ namespace LockActors.Contracts;
 /// second. <c>LockActors.Client.Orleans</c> does not long-poll; an observer notifies it of grants.</remarks>
 [Alias("LockActors.ILockGrain")]
 [DefaultLockGrain]
-public interface ILockGrain : IGrainWithStringKey
+public partial interface ILockGrain : IGrainWithStringKey
 {
     /// <summary>Acquires the lock, or polls a queued request.</summary>
     /// <param name="call">The request. To retry or poll, send it again with the same request id.</param>
@@ -28,14 +27,6 @@ public interface ILockGrain : IGrainWithStringKey
     /// <param name="ttl">The time to live.</param>
     [Alias("Renew")]
     ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl);
-
-    /// <summary>Obsolete. Equivalent to <see cref="RenewAsync"/>; clients of the first release call it after a silo
-    /// crash.</summary>
-    /// <param name="claim">The granted lease.</param>
-    [Obsolete("Use RenewAsync.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [Alias("Reclaim")]
-    ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => RenewAsync(claim.LeaseId, claim.Ttl);
 
     /// <summary>Releases one hold of the lease. A re-entrant lease can have several holds; releasing the last one frees
     /// the lock.</summary>

@@ -187,20 +187,12 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Refuses a request the second time. The other limit may belong to a released lease, which release 0.4
-    /// leaves in the store for 5 ms, so the call stays open for one more attempt.</summary>
     private void OnGrantMetOtherLimit(Waiter granting, long limit)
     {
-        if (granting.HasMetOtherLimit)
+        if (!TryOutwaitDeferredRemoval(granting))
         {
             Refuse(granting, OtherLimit(limit, granting.Request));
-            return;
         }
-
-        _pause.InDoubtUntil = Now + Backoff.First;
-        granting.HasMetOtherLimit = true;
-        granting.LongPollUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
-        ReturnToQueue(granting);
     }
 
     /// <summary>Handles a grant that a stored lease has refused. The request waits for that lease, unless it may hold,

@@ -40,12 +40,7 @@ internal sealed class LockRenewalGrain(IGrainContext context, LockGrainServices 
             return [];
         }
 
-        // Release 0.6 sends a batch in one holder's context. Only the entries that filters added to it are for all.
-        if (Array.Find(calls, static call => call.Context is not null).Context is { } sender)
-        {
-            ContextEntries.Remove(sender.Keys);
-        }
-
+        BatchSenderContext.Remove(calls);
         var patience = new TimeSpan(
             Math.Clamp(calls.Min(static call => call.Ttl.Ticks) / TimeoutDivisor, 0, TimeSpan.TicksPerDay));
         var validities = Array.ConvertAll(calls, static call => call.ValidFor);

@@ -8,6 +8,8 @@ namespace LockActors.Architecture.Tests;
 /// compiler resolve each name. A type beside the folders counts as a folder of its own.</summary>
 public sealed class EngineFoldersTests
 {
+    private const string Compatibility = "Compatibility";
+
     private const string GlobalUsings = """
         global using System;
         global using System.Collections.Generic;
@@ -25,6 +27,8 @@ public sealed class EngineFoldersTests
 
     [Theory]
     [InlineData("B/Y.cs", "class X { Y? y; }", "class Y { X? x; }", 2)]
+    [InlineData("Compatibility/Y.cs", "class X { Y? y; }", "class Y { X? x; }", 2)]
+    [InlineData("Compatibility/X.cs", "partial class X { int N => M; }", "partial class X { int M => N; }", 0)]
     [InlineData("Y.cs", "class X { Y? y; }", "class Y { X? x; }", 2)]
     [InlineData("B/Y.cs", "class X { int N => this.M(); }",
         "static class Y { public static int M(this X x) => 1; }", 2)]
@@ -53,18 +57,27 @@ public sealed class EngineFoldersTests
     private static IEnumerable<(string File, string From, string To)> Uses(SemanticModel model)
     {
         var path = model.SyntaxTree.FilePath;
-        return model.SyntaxTree.GetRoot().DescendantNodes()
+        var nodes = model.SyntaxTree.GetRoot().DescendantNodes().ToList();
+        var from = FolderOf(path) == Compatibility
+            ? FolderOf(model.GetDeclaredSymbol(nodes.OfType<BaseTypeDeclarationSyntax>().First())!)!
+            : FolderOf(path);
+        return nodes
             .Where(static node => node is SimpleNameSyntax or ImplicitObjectCreationExpressionSyntax)
             .Select(node => model.GetSymbolInfo(node).Symbol)
             .Where(static symbol => symbol is not (null or INamespaceSymbol))
             .Select(static symbol => FolderOf(symbol!)).OfType<string>()
-            .Except([FolderOf(path)])
-            .Select(to => (path, FolderOf(path), to));
+            .Except([from])
+            .Select(to => (path, from, to));
     }
 
-    /// <summary>A partial type belongs to the folder of its main part.</summary>
-    private static string? FolderOf(ISymbol symbol) => symbol.DeclaringSyntaxReferences
-        .Select(static part => FolderOf(part.SyntaxTree.FilePath)).MinBy(static folder => folder == "Compatibility");
+    /// <summary>A partial type belongs to the folder of its main part, with the members that it has in Compatibility.
+    /// Any other type there counts as a folder of its own.</summary>
+    private static string? FolderOf(ISymbol symbol)
+    {
+        var folder = symbol.DeclaringSyntaxReferences
+            .Select(static part => FolderOf(part.SyntaxTree.FilePath)).MinBy(static each => each == Compatibility);
+        return folder != Compatibility ? folder : symbol.ContainingType is { } type ? FolderOf(type) : symbol.Name;
+    }
 
     private static string FolderOf(string path) => path.Split('/')[2].Split('.')[0];
 }

@@ -7,5 +7,5 @@ internal enum StandbyKind : byte
     Plain,
 
     /// <summary>The cluster has a silo of release 0.9, which frees a lock despite the holds in the store.</summary>
-    BesideEarlierRelease,
+    BesideHoldsInMemory,
 }

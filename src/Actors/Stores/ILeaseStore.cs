@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
@@ -7,7 +6,7 @@ namespace LockActors.Actors;
 /// bounded time, with <see cref="StoreReply.Failed"/> if its outcome is unknown.</summary>
 /// <remarks>At most one call for each key is in flight. Methods report operational errors in their result, and do not
 /// throw them.</remarks>
-public interface ILeaseStore
+public partial interface ILeaseStore
 {
     /// <summary>Whether leases outlive their actor, so that a new actor must load the key. False if leases exist only
     /// in the actors' memory.</summary>
@@ -37,10 +36,6 @@ public interface ILeaseStore
 
     /// <summary>The longest TTL that is safe in this store. Default: no limit.</summary>
     TimeSpan LongestTtl => TimeSpan.MaxValue;
-
-    /// <summary>Accepted for stores that were written for earlier releases, and ignored. Default: zero.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    TimeSpan Linger => TimeSpan.Zero;
 
     /// <summary>Writes a lease if the lock is free and the lease's tokens are above the fencing counter. Writing the
     /// same lease again succeeds, unless it is stored with a different number of tokens.</summary>

@@ -1,11 +1,10 @@
-using System.ComponentModel;
 using LockActors.Engine;
 
 namespace LockActors.Actors;
 
 /// <summary>A lease store that stores nothing. Leases exist only in the actors' memory, and end with the
 /// process.</summary>
-public sealed class NoLeaseStore : ILeaseStore
+public sealed partial class NoLeaseStore : ILeaseStore
 {
     /// <summary>The shared instance.</summary>
     public static readonly NoLeaseStore Instance = new();
@@ -16,10 +15,6 @@ public sealed class NoLeaseStore : ILeaseStore
 
     /// <inheritdoc/>
     public bool IsDurable => false;
-
-    /// <inheritdoc/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan Linger => TimeSpan.Zero;
 
     /// <inheritdoc/>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => new(StoreReply.Done);

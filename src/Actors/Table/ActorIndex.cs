@@ -7,7 +7,7 @@ namespace LockActors.Actors;
 /// <remarks>New actors are sorted lazily, by the next reader: most keys are used once and are gone before any reader
 /// comes. An actor belongs to at most one index, and stores its own position in it.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ActorIndex
+public sealed partial class ActorIndex
 {
     /// <summary>How many actors are sorted or read while the lock is held, so that a long read does not block
     /// writers.</summary>
@@ -75,19 +75,6 @@ public sealed class ActorIndex
             actor.IndexEntry = default;
         }
     }
-
-    /// <summary>Makes every actor rewrite its lease, because the lease store may have lost data. Runs in the
-    /// background. It remains for programs of earlier releases; a lock service restores its leases by itself.</summary>
-    public void Reclaim() => ThreadPool.UnsafeQueueUserWorkItem(
-        static index =>
-        {
-            foreach (var actor in index.All())
-            {
-                actor.Reclaim();
-            }
-        },
-        this,
-        preferLocal: false);
 
     /// <summary>Enumerates all actors in key order. Actors that are added or removed meanwhile may be
     /// missing.</summary>

@@ -33,12 +33,12 @@ internal static class ContentionCommand
             var report = await ReadAsync(session, common.Backend.ServerOf(parsed), query).ConfigureAwait(false);
             foreach (var member in report.Unreachable ?? [])
             {
-                session.Say($"{member} did not answer or runs an earlier release; its locks are not counted");
+                session.Say(OutdatedServers.DescribeUnreachable(member));
             }
 
             foreach (var member in report.Outdated ?? [])
             {
-                session.Say($"{member} runs release 0.7; its failures and the waits inside clients are not counted");
+                session.Say(OutdatedServers.DescribeOutdated(member));
             }
 
             foreach (var member in report.Lost ?? [])
@@ -89,7 +89,7 @@ internal static class ContentionCommand
         }
 
         session.Note(calls.Server, new HttpFailure(answer.Status, answer.Explain()));
-        var hint = answer.Status == NotFound ? "; contention needs a server of release 0.7 or later" : "";
+        var hint = answer.Status == NotFound ? OutdatedServers.ContentionHint : "";
         throw new LockUnavailableException(default, $"{calls.Server} returned {answer.Explain()}{hint}");
     }
 }

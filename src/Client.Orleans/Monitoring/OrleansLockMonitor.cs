@@ -40,7 +40,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
         {
             var isSlow = Array.Exists(answers, static answer => answer.HasFailed);
             throw new LockUnavailableException(
-                default, isSlow ? "no silo has answered in time" : "no silo of release 0.7 or later answers");
+                default, isSlow ? "no silo has answered in time" : MixedClusterMessages.NoContentionHistory);
         }
 
         var families = new KeyFamilyTable();

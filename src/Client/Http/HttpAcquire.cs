@@ -7,7 +7,7 @@ namespace LockActors.Client.Http;
 
 /// <summary>An acquire over HTTP. Each attempt is one long poll, which the server holds open while the request is
 /// queued.</summary>
-internal sealed class HttpAcquire(
+internal sealed partial class HttpAcquire(
     HttpLockService service,
     HttpSender calls,
     HttpBatcher batches,
@@ -58,12 +58,10 @@ internal sealed class HttpAcquire(
         _wasSent = true;
         var held = times.Hold > TimeSpan.Zero ? times.Hold : TimeSpan.Zero;
         var body = AcquireBody.Of(Request with { WaitedFor = times.WaitedFor, Hold = times.Hold });
-        _last = await PostAsync(calls.Holders.IsAvailable ? body : body with { Holder = null }, slot)
-            .ConfigureAwait(false);
-        if (_last.ReadViolation() is { Field: "holder", Message: ReleasedMessages.UnknownHolderField })
+        _last = await PostAsync(calls.HolderNames.Adapt(body), slot).ConfigureAwait(false);
+        if (calls.HolderNames.RetryAfter(_last, body) is { } retry)
         {
-            calls.Holders.Suspend();
-            _last = await PostAsync(body with { Holder = null }, null).ConfigureAwait(false);
+            _last = await PostAsync(retry, null).ConfigureAwait(false);
         }
 
         if ((_last.ReadViolation() ?? _last.ReadRefusal()) is { } violation)
@@ -81,21 +79,6 @@ internal sealed class HttpAcquire(
 
         ValueTask<HttpResult> PostAsync(AcquireBody sent, AcquireGate.Slot? slot) => batches.SendAsync(
             Key, new() { Key = Key.Value, Acquire = sent }, held, slot, cancellationToken);
-    }
-
-    /// <summary>Releases a lock that was granted under the wrong key: an older server trusts the path, which a proxy
-    /// changed.</summary>
-    private async ValueTask<AcquireReply> GiveBackAsync(string locked, string? leaseId)
-    {
-        if (LockKey.TryParse(locked, out var other, out _) && LeaseId.TryParse(leaseId, out var lease))
-        {
-            await new BestEffortRetry(Time, options.Timeout).RunAsync(
-                async () => (await Service.ReleaseAsync(other, lease, Request.Id).ConfigureAwait(false)).Outcome
-                    != ReleaseOutcome.Unavailable,
-                static _ => { }).ConfigureAwait(false);
-        }
-
-        return AcquireReply.Reject(LockKeyHeader.Changed(Key.Value, locked));
     }
 
     protected override void OnUnavailable(bool again)

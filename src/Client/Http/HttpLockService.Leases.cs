@@ -145,18 +145,9 @@ public sealed partial class HttpLockService
     private async ValueTask<RevokeOutcome> RevokeAsync(
         LockKey key, FencingToken? token, HttpContent? body, CancellationToken cancellationToken)
     {
-        if (HttpSender.MayBeChanged(key))
+        if (!await ReachesKeyAsync(key, cancellationToken).ConfigureAwait(false))
         {
-            // If a proxy changes this key, an older server would revoke a different lock.
-            try
-            {
-                await GetAsync(key, cancellationToken).ConfigureAwait(false);
-            }
-            catch (LockUnavailableException error)
-            {
-                _log.NotRevoked(_calls.Server, key, error.Message.TrimEnd('.'));
-                return RevokeOutcome.Unavailable;
-            }
+            return RevokeOutcome.Unavailable;
         }
 
         var path = HttpSender.PathOf(key) + (token is { } named ? $"?token={named}" : "");

@@ -35,7 +35,7 @@ internal sealed class HttpSender : IDisposable
     {
         Server = server.AbsoluteUri.TrimEnd('/');
         _time = time;
-        Holders = new SuspendableFeature(time);
+        HolderNames = new(time);
 
         // With TLS, the HTTP version is negotiated. Without TLS there is no negotiation, so HTTP/2 must be configured
         // explicitly.
@@ -56,8 +56,7 @@ internal sealed class HttpSender : IDisposable
     /// <summary>The failure of the most recent request; null if it succeeded.</summary>
     public HttpFailure? LastFailure { get; private set; }
 
-    /// <summary>Whether the server accepts holder names. A server of the first release rejects them.</summary>
-    public SuspendableFeature Holders { get; }
+    public HolderNameSupport HolderNames { get; }
 
     /// <summary>Returns the URL path of a lock. The keys <c>.</c> and <c>..</c> are escaped too.</summary>
     public static string PathOf(LockKey key) => Locks + Escape(key);

@@ -10,21 +10,13 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
     private const int TooManyRequests = 429;
     private const int BadGateway = 502;
 
-    private readonly SuspendableFeature _summaries = new(time);
-
-    /// <summary>A server of release 0.8 refuses backlogs, and takes summaries.</summary>
-    private readonly SuspendableFeature _backlogs = new(time);
-
-    /// <summary>A server of release 0.9 refuses a batch with reports.</summary>
-    private readonly SuspendableFeature _batches = new(time);
-
+    private readonly ReportSupport _server = new(time);
     private readonly Lock _gate = new();
     private List<Queued> _queued = [];
     private bool _isSending;
-    private volatile bool _wasAccepted;
 
     /// <summary>The application's own handler may add data to each request that depends on its key.</summary>
-    private bool MayBatch => options.CreateHandler is null && _batches.IsAvailable;
+    private bool MayBatch => options.CreateHandler is null && _server.TakesBatches;
 
     /// <inheritdoc cref="WaitReport.Sender"/>
     public Task<bool>[] Send(WaitReport[] reports)
@@ -69,9 +61,7 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
             await Task.WhenAll(several.Chunk(BatchBody.MaxCount).Select(SendBatchAsync)).ConfigureAwait(false);
         }
 
-        // A server of release 0.7 counts each report against the API key's rate limit. So they go one at a time until
-        // one is accepted, and such a server gets only the first.
-        while (!_wasAccepted && round.Find(IsDue) is { } next)
+        while (_server.IsUnproven && round.Find(IsDue) is { } next)
         {
             if (!await SendAloneAsync(next).ConfigureAwait(false))
             {
@@ -82,9 +72,7 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
         await Task.WhenAll(round.FindAll(IsDue).Select(SendAloneAsync)).ConfigureAwait(false);
     }
 
-    private SuspendableFeature FeatureOf(Queued each) => each.Report.Summary.Backlog is null ? _summaries : _backlogs;
-
-    private bool IsDue(Queued each) => !each.Done.Task.IsCompleted && FeatureOf(each).IsAvailable;
+    private bool IsDue(Queued each) => !each.Done.Task.IsCompleted && _server.Takes(each.Report.Summary);
 
     private async Task SendBatchAsync(Queued[] batch)
     {
@@ -97,7 +85,7 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
         }
         else if (Array.Exists(batch, static each => !each.Done.Task.IsCompleted))
         {
-            _batches.Suspend();
+            _server.OnBatchRefused();
         }
 
         async Task ReadAsync(Stream lines, TimeSpan sent, CancellationToken cancellationToken)
@@ -127,13 +115,12 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
         var isOutage = answer is { IsTransient: true, Status: not TooManyRequests };
         if (answer.Status == Ok && answer.Read(WireJson.Default.WaitsAnswer)?.Status == WireStatus.Noted)
         {
-            _wasAccepted = true;
+            _server.OnAccepted();
         }
         else if (!isOutage && answer.Read(WireJson.Default.WireProblem)?.Field != "key")
         {
             // Only a refusal of this key says nothing about the reports of other keys.
-            _wasAccepted = false;
-            FeatureOf(each).Suspend();
+            _server.OnRefused(each.Report.Summary);
         }
 
         each.Done.TrySetResult(!isOutage);

@@ -8,7 +8,7 @@ namespace LockActors.Contracts;
 /// lease.</remarks>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.AcquireCall")]
-public sealed record AcquireCall
+public sealed partial record AcquireCall
 {
     /// <summary>The idempotency key of the request. Default: a new id for each new call object, so that sending the
     /// same object again is a retry.</summary>
@@ -19,20 +19,6 @@ public sealed record AcquireCall
     /// outside a grain a name derived from <see cref="RequestId"/>.</summary>
     [Id(11)]
     public string? Holder { get; init; }
-
-    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
-    [Obsolete("Use Holder. A name makes no lock re-entrant; Scope does.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public string? Owner
-    {
-        get => Holder;
-        init => Holder = value;
-    }
-
-    /// <summary>The owner name that silos of the first release use for re-entrancy: derived from <see cref="Scope"/>,
-    /// or null. Older clients send the holder's name here.</summary>
-    [Id(1)]
-    internal string? ReentrantOwner { get; init; }
 
     /// <summary>The lock mode. Default: exclusive.</summary>
     [Id(2)]
@@ -98,11 +84,6 @@ public sealed record AcquireCall
     [Id(15)]
     public bool MayKeep { get; init; }
 
-    /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [Id(16)]
-    public bool MayLinger { get; init; }
-
     /// <summary>The number of semaphore permits to acquire. Default: 1.</summary>
     [Id(13)]
     public int Permits { get; init; } = 1;
@@ -120,14 +101,6 @@ public sealed record AcquireCall
     /// <summary>See <see cref="LockRequest.IsExtra"/>.</summary>
     [Id(19)]
     internal bool IsExtra { get; init; }
-
-    /// <summary>The <see cref="IClientBacklog.Id"/> of the caller's silo. It is 0 from release 0.10 on.</summary>
-    [Id(20)]
-    internal long BacklogId { get; init; }
-
-    /// <summary>How many grains wait for this lock on the caller's silo, without a request of their own.</summary>
-    [Id(21)]
-    internal int BacklogCount { get; init; }
 
     /// <summary>See <see cref="LockRequest.WaitedLocally"/>.</summary>
     [Id(22)]

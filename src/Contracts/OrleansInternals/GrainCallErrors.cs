@@ -7,8 +7,8 @@ internal static class GrainCallErrors
 {
     public const string NoLockGrains =
         "no active silo hosts lock grains; the last such silo is stopping or has stopped, or you need to call "
-        + "AddLockGrains() of the package LockActors.Grains on at least one silo, and on every silo that references "
-        + "that package in a release before 0.6";
+        + "AddLockGrains() of the package LockActors.Grains on at least one silo, "
+        + MixedClusterMessages.OtherSilosThatNeedGrains;
 
     private static readonly string[] MissingGrainTexts =
     [

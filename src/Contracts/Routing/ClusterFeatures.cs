@@ -4,7 +4,7 @@ using Orleans.Metadata;
 namespace LockActors.Contracts;
 
 /// <summary>What the silos of a cluster support, by their grain manifests.</summary>
-internal sealed class ClusterFeatures
+internal sealed partial class ClusterFeatures
 {
     /// <summary>The property of a lock grain that supports the second rows of colliding names in a grain storage.
     /// </summary>
@@ -18,9 +18,6 @@ internal sealed class ClusterFeatures
 
     private static readonly GrainInterfaceType RouterInterface = new(ISiloRouterGrain.InterfaceType);
 
-    /// <summary>Only the first release has grains of this type.</summary>
-    private static readonly GrainType OfFirstRelease = GrainType.Create("locksilo");
-
     private static readonly ConditionalWeakTable<ClusterManifest, ClusterFeatures> ByManifest = [];
 
     private ClusterFeatures(ClusterManifest cluster)
@@ -32,15 +29,10 @@ internal sealed class ClusterFeatures
         Routers = Where(static silo => silo.Interfaces.ContainsKey(RouterInterface));
         Callers = Where(static silo => silo.Interfaces.ContainsKey(LockInterface));
         CanRelay = Hosts.Length > 0 && !Hosts.Union(Callers).Except(Routers).Any();
-        HasFirstRelease = cluster.AllGrainManifests.Any(static silo => silo.Grains.ContainsKey(OfFirstRelease));
-        HasOneRow = HasLocksWithout(SecondRows);
-        HasHoldsInMemory = HasLocksWithout(StoredHolds);
+        _outdated = FindOutdatedSilos(cluster);
 
         SiloAddress[] Where(Func<GrainManifest, bool> has) =>
             [.. silos.Where(silo => has(silo.Value)).Select(static silo => silo.Key)];
-
-        bool HasLocksWithout(string property) => cluster.AllGrainManifests.Any(silo =>
-            silo.Grains.TryGetValue(LockGrainTypes.LockType, out var locks) && !locks.Properties.ContainsKey(property));
     }
 
     /// <summary>The silos whose manifests have arrived.</summary>
@@ -61,14 +53,6 @@ internal sealed class ClusterFeatures
 
     /// <summary>Whether every silo that may get a call of the <see cref="ISiloRouterGrain"/> can read it.</summary>
     public bool CanRelay { get; }
-
-    public bool HasFirstRelease { get; }
-
-    /// <summary>Whether a silo reads only a lock's first row in a grain storage.</summary>
-    public bool HasOneRow { get; }
-
-    /// <summary>Whether a silo counts the holds of a scope in memory, as release 0.9 and earlier ones do.</summary>
-    public bool HasHoldsInMemory { get; }
 
     public static ClusterFeatures Of(ClusterManifest cluster) =>
         ByManifest.GetValue(cluster, static cluster => new(cluster));

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Orleans.Serialization.WireProtocol;
 
 namespace LockActors.Contracts;
 
@@ -9,21 +8,6 @@ namespace LockActors.Contracts;
 [Alias("LockActors.LockExceptionSurrogate")]
 internal struct LockExceptionSurrogate
 {
-    /// <summary>The wire types of fields 0 to 9, which tell this surrogate from an application's.</summary>
-    public static readonly WireType[][] FieldsOfRelease05 =
-    [
-        [WireType.TagDelimited],
-        [WireType.LengthPrefixed, WireType.Reference],
-        [WireType.LengthPrefixed, WireType.Reference],
-        [WireType.Fixed64],
-        [WireType.TagDelimited, WireType.Reference],
-        [WireType.Fixed64, WireType.Reference],
-        [WireType.TagDelimited, WireType.Reference],
-        [WireType.VarInt, WireType.Fixed32],
-        [WireType.LengthPrefixed, WireType.Reference],
-        [WireType.TagDelimited, WireType.Reference],
-    ];
-
     [Id(0)]
     public LockKey Key;
 

@@ -6,9 +6,6 @@ namespace LockActors.Engine;
 /// remaining time cannot show a claim: the lease may have been rewritten, or may have the longest TTL.</remarks>
 internal struct Lease
 {
-    /// <summary>An upper bound of the usual latency of a grant in the store.</summary>
-    private static readonly TimeSpan SlowestGrant = TimeSpan.FromMilliseconds(500);
-
     public LeaseId Id;
     public LeaseOrigin Origin;
 
@@ -236,10 +233,7 @@ internal struct Lease
                 : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
-
-            // Activations of earlier releases know no epochs. They withdraw an unconfirmed grant unless the store has
-            // more time left than the grant and its drift can explain.
-            Ttl = IsUnclaimed ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
+            Ttl = IsUnclaimed ? ClaimMargin.AddTo(ttl, limits) : ttl,
 
             // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
             Longest = IsGrantedHere || Id.IsOfGroup ? longest : default,

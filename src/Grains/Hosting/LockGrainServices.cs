@@ -87,7 +87,7 @@ internal sealed class LockGrainServices : IDisposable
 
     /// <summary>The kind of this silo's standbys.</summary>
     public StandbyKind StandbyKind =>
-        Features?.HasHoldsInMemory == true ? StandbyKind.BesideEarlierRelease : StandbyKind.Plain;
+        Features?.HasHoldsInMemory == true ? StandbyKind.BesideHoldsInMemory : StandbyKind.Plain;
 
     public TimeProvider Time => Table.Time;
 

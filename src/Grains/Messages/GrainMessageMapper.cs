@@ -25,9 +25,8 @@ internal static class GrainMessageMapper
         }
     }
 
-    /// <summary>The holder name that a call carries. Clients of the first release sent it in another field.</summary>
-    public static string? HolderOf(AcquireCall call) =>
-        call.Holder ?? (call.Scope == Guid.Empty ? call.ReentrantOwner : null);
+    /// <summary>The holder name that a call carries, or null.</summary>
+    public static string? HolderOf(AcquireCall call) => call.Holder ?? call.OwnerAsHolder();
 
     /// <param name="now">The wall clock in microseconds, or null if no other activation can serve the request.</param>
     public static bool TryRead(

@@ -15,7 +15,7 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
     private bool IsStandby => Actor.Activation is { IsStandby: true };
 
     /// <summary>Whether another silo may not learn of a release or a revoke from the store.</summary>
-    private bool RelaysAllEndings => Silo.StandbyKind == StandbyKind.BesideEarlierRelease || !Silo.Table.RecordsHolders;
+    private bool RelaysAllEndings => Silo.StandbyKind == StandbyKind.BesideHoldsInMemory || !Silo.Table.RecordsHolders;
 
     public override async ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId)
     {

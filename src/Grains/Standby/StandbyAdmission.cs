@@ -42,7 +42,7 @@ internal sealed class StandbyAdmission(
         ?? WhyStoreIsUnsafe
         ?? SetupProblem
         ?? (peers.WithoutStandbys is { } other
-            ? $"silo {other.Endpoint} is starting, has turned them off, or runs a release before 0.9"
+            ? $"silo {other.Endpoint} is starting, has turned them off, or {MixedClusterMessages.PredatesStandbys}"
             : null);
 
     private string? WhyStoreIsUnsafe => !silo.Table.Store.IsDurable ? "leases are in memory"

@@ -14,7 +14,7 @@ internal sealed class GrainStorageClient(
     GrainStorageOptions options,
     TimeProvider time,
     ILogger log,
-    Func<bool> hasEarlierReleases)
+    Func<bool> hasOneRowSilos)
 {
     /// <summary>The state name under which Orleans stores the rows.</summary>
     public const string StateName = "lockactors";
@@ -56,7 +56,7 @@ internal sealed class GrainStorageClient(
         }
 
         // Earlier releases neither record the owner of a row nor read a second row.
-        return first.Row.Key is null || hasEarlierReleases()
+        return first.Row.Key is null || hasOneRowSilos()
             ? first
             : second with { Row = new LeaseRow { Fence = first.Row.Fence } };
     }

@@ -39,7 +39,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         GrainStorageOptions options,
         TimeProvider time,
         ILogger log,
-        Func<bool> hasEarlierReleases)
+        Func<bool> hasOneRowSilos)
     {
         _storage = storage;
         _name = name;
@@ -47,7 +47,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         _time = time;
         _started = time.Monotonic();
         _seen = new RowCache(time);
-        _calls = new GrainStorageClient(storage, name, options, time, log, hasEarlierReleases);
+        _calls = new GrainStorageClient(storage, name, options, time, log, hasOneRowSilos);
     }
 
     public bool IsDurable => true;

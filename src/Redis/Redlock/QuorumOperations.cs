@@ -186,12 +186,10 @@ internal sealed class QuorumOperations(IReadOnlyList<QuorumGuard> masters, Redis
         var run = guard.RunIf(guard.Status);
         var asSpare = run?.UptimeAsSpare ?? TimeSpan.Zero;
 
-        // An earlier release writes to the master only after MaxTtl, and renews every lease within another MaxTtl.
-        if (state.RunTime < 2 * options.MaxTtl
-            && await CallAsync(guard, guard.Record.HasEarlierReleaseAsync).ConfigureAwait(false))
+        if (state.RunTime < OutdatedClients.CompleteAfter(options.MaxTtl)
+            && await CallAsync(guard, guard.Record.Outdated.HaveConnectedAsync).ConfigureAwait(false))
         {
-            return $"a release before 0.8 uses {name}, which has all of its leases only at an uptime of "
-                + OptionRanges.Show(2 * options.MaxTtl);
+            return OutdatedClients.WhyIncomplete(name, options.MaxTtl);
         }
 
         if (!state.Votes)

@@ -41,6 +41,7 @@ internal static partial class LuaMacros
         ["NOT_SHARED"] = Quoted(VerbArguments.NotShared),
         ["ALL_LEASES"] = Quoted(VerbArguments.AllLeases),
         ["PLACEHOLDER"] = Quoted(LeaseScripts.Placeholder),
+        ["OUTDATED_CLIENT"] = Quoted(OutdatedClients.Reply),
 
         // A script compares this with a number that it has parsed.
         ["CHECK_ONLY_TTL"] = $"{VerbArguments.CheckOnlyTtl}",

@@ -33,11 +33,8 @@ internal sealed partial class LockApi(
     /// <summary>The time on the clock from which the lock service's replies count.</summary>
     private TimeSpan ServiceTime => (_serviceClock ?? time).Monotonic();
 
-    /// <summary>Returns the request id to use with the lock service. While a server of the first release is running,
-    /// the id is passed unchanged; otherwise a lock granted through one server could not be released through the
-    /// other.</summary>
-    private RequestId IdOf(ApiKeyEntry caller, RequestId sent) =>
-        releases is { HaveFirst: true } ? sent : caller.Bind(sent);
+    /// <summary>Returns the request id to use with the lock service.</summary>
+    private RequestId IdOf(ApiKeyEntry caller, RequestId sent) => PassesIdsUnchanged ? sent : caller.Bind(sent);
 
     /// <summary>Returns the request's lock key, or null after writing an error response.</summary>
     internal static async ValueTask<LockKey?> KeyOfAsync(HttpContext context)

@@ -116,8 +116,7 @@ internal static class LockRoutes
         MapLease<RenewBody>("/renew", locks.RenewAsync, "renewLock", "Renews a lease with a new time to live.");
         MapLease<ResumeBody>(
             "/resume", locks.ResumeAsync, "resumeLock", "Renews a saved lease for its next holder.");
-        MapLease<ReclaimBody>(
-            "/reclaim", locks.ReclaimAsync, "reclaimLock", "The same as renew, for clients of the first release.");
+        MapLease<ReclaimBody>("/reclaim", locks.ReclaimAsync, "reclaimLock", ReleasedRouteTexts.Reclaim);
         MapLease<ConfirmBody>(
             "/confirm", locks.ConfirmAsync, "confirmLock",
             "Confirms a provisional grant, which extends its lease to the full TTL.");
@@ -136,7 +135,7 @@ internal static class LockRoutes
                 "Marks one hold as finished. The lock stays held, and the expiry of its lease counts as a release.")
             .Takes<ReleaseBody>()
             .WithMetadata(RequestRateLimit.Exempt)
-            .Answers<LetExpireAnswer>(200, "Noted; or unsupported, while a silo of an earlier release has the lock.")
+            .Answers<LetExpireAnswer>(200, ReleasedRouteTexts.LetExpireAnswered)
             .Answers<LetExpireAnswer>(410, "Not held by this lease.")
             .Answers<LetExpireAnswer>(503, Unknown)
             .Refuses(BadBody)

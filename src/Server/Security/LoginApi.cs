@@ -151,12 +151,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         var path = ServerPathPrefix.CookiePathOf(context);
         if (path != "/" && !ServerPathPrefix.Of(context).HasValue)
         {
-            // Cookies that an earlier release set for the whole host would hide the new ones.
-            string[] names = [SecuritySetup.CookieName, CsrfProtection.CookieName, CsrfProtection.PairName];
-            foreach (var name in names.Where(context.Request.Cookies.ContainsKey))
-            {
-                context.Response.Cookies.Delete(name);
-            }
+            HostWideCookies.Delete(context);
         }
 
         return context.SignInAsync(

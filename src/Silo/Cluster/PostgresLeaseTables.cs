@@ -4,7 +4,7 @@ namespace LockActors.Silo.Cluster;
 
 /// <summary>Creates the tables for <c>--store postgres</c> if they are missing, before grain storage uses
 /// them.</summary>
-internal sealed class PostgresLeaseTables(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
+internal sealed partial class PostgresLeaseTables(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>An arbitrary advisory lock id, which serializes silos that start at the same time.</summary>
     private const long AdvisoryLockId = 0x10C4AC70;
@@ -37,20 +37,6 @@ internal sealed class PostgresLeaseTables(PostgresConnections connections) : ILi
         }
 
         await transaction.CommitAsync(cancellationToken);
-    }
-
-    /// <summary>Updates the stored SQL statements. Those of earlier releases do not name their schema, and a pooler may
-    /// have connections with another search path.</summary>
-    private static async Task RenewStatementsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await RunAsync(connection, Script(), cancellationToken);
-        }
-        catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.InsufficientPrivilege)
-        {
-            // Tables that another role set up still work, as long as the pooler has no such connections.
-        }
     }
 
     private static async Task RunAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)

@@ -18,7 +18,7 @@ public sealed class StoredHoldTests : GrainAndStandby
     public void Reentry_AtAStandbyBesideAnEarlierRelease_IsNotGranted()
     {
         Renew(Standby, Hold(Grain, InScope(1)));
-        var request = InScope(2) with { Standby = StandbyKind.BesideEarlierRelease };
+        var request = InScope(2) with { Standby = StandbyKind.BesideHoldsInMemory };
 
         Assert.Equal(AnswerKind.Unavailable, Key.Ask(Standby, rig => rig.Acquire(request)));
     }

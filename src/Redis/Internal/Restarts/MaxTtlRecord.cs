@@ -7,13 +7,12 @@ namespace LockActors.Redis;
 /// <summary>Records this instance's <c>MaxTtl</c> on the masters of a quorum, and warns once if the previous instance
 /// had a different one. The instance with the smaller value would let a restarted master vote while longer leases are
 /// still valid.</summary>
-/// <remarks>Releases before 0.8 write the key without an expiry, and later ones with a distant one. That is how an
-/// earlier release is recognized.</remarks>
 internal sealed class MaxTtlRecord(RedisLeaseOptions options, ReportedFindings findings)
 {
+    /// <summary>The TTL of the record, which tells it from that of the <see cref="OutdatedClients"/>.</summary>
     private static readonly TimeSpan Distant = TimeSpan.FromDays(3650);
 
-    private readonly QuorumRecord _record = new(options.KeyPrefix);
+    private readonly OutdatedClients _outdated = new(options.KeyPrefix);
     private bool _hasWarned;
 
     private long Own => (long)options.MaxTtl.TotalMilliseconds;
@@ -31,10 +30,7 @@ internal sealed class MaxTtlRecord(RedisLeaseOptions options, ReportedFindings f
         var before = await master.Link.EvaluateAsync(connection, ServerScripts.Exchange, values, [key])
             .ConfigureAwait(false);
         Compare(master, (RedisValue)before[0]);
-        if ((long)before[1] == -1)
-        {
-            await _record.NoteEarlierReleaseAsync(connection, 2 * options.MaxTtl).ConfigureAwait(false);
-        }
+        await _outdated.OnRecordReplacedAsync(connection, (long)before[1], options.MaxTtl).ConfigureAwait(false);
     }
 
     private void Compare(RedisMaster master, RedisValue recorded)

@@ -1,4 +1,3 @@
-using LockActors.Redis.Scripts;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -17,9 +16,6 @@ internal sealed class QuorumRecord(string keyPrefix)
     /// <summary>Exists while a lock of the master may have a placeholder.</summary>
     private readonly RedisKey _blocked = RedisKeys.OfQuorum(keyPrefix, "blocked");
 
-    /// <summary>Exists for some time after a release before 0.8 has connected.</summary>
-    private readonly RedisKey _earlier = RedisKeys.OfQuorum(keyPrefix, "earlier");
-
     private readonly RedisKey _maxTtl = RedisKeys.MaxTtl(keyPrefix);
 
     /// <summary>The command that declares the quorum new for this key prefix.</summary>
@@ -27,8 +23,10 @@ internal sealed class QuorumRecord(string keyPrefix)
 
     public RedisKey AdmittedKey => _admitted;
 
+    public OutdatedClients Outdated { get; } = new(keyPrefix);
+
     /// <summary>The keys in the order of <c>catch-up.lua</c>.</summary>
-    public RedisKey[] Keys => [_admitted, _copier, _blocked, _earlier, _maxTtl];
+    public RedisKey[] Keys => [_admitted, _copier, _blocked, Outdated.Key, _maxTtl];
 
     /// <summary>Reads the id of the run that was admitted last; null if there is none.</summary>
     public Task<string?> ReadAdmittedAsync(IConnectionMultiplexer connection) => ReadAsync(connection, _admitted);
@@ -45,18 +43,7 @@ internal sealed class QuorumRecord(string keyPrefix)
     public async Task<bool> HasPlaceholdersAsync(IConnectionMultiplexer connection) =>
         await ReadAsync(connection, _blocked).ConfigureAwait(false) is not null;
 
-    /// <summary>Whether a release before 0.8 has connected. See <see cref="MaxTtlRecord"/>.</summary>
-    public async Task<bool> HasEarlierReleaseAsync(IConnectionMultiplexer connection) =>
-        (await ReadAsync(connection, _maxTtl).ConfigureAwait(false) is not null
-            && await connection.GetDatabase().KeyTimeToLiveAsync(_maxTtl, CommandFlags.DemandMaster)
-                .ConfigureAwait(false) is null)
-        || await ReadAsync(connection, _earlier).ConfigureAwait(false) is not null;
-
-    /// <summary>Uses a script, because the client library may send <c>SETEX</c>, which an ACL may forbid.</summary>
-    public Task NoteEarlierReleaseAsync(IConnectionMultiplexer connection, TimeSpan ttl) => ServerScripts.Exchange
-        .RunAnewAsync(connection.GetDatabase(), [_earlier], [1, (long)ttl.TotalMilliseconds, RedisValue.Null]);
-
-    private static async Task<string?> ReadAsync(IConnectionMultiplexer connection, RedisKey key)
+    public static async Task<string?> ReadAsync(IConnectionMultiplexer connection, RedisKey key)
     {
         try
         {

@@ -133,8 +133,7 @@ internal sealed class RedisCatchUpMaster(
     private CatchUpException RefusalOf(string? word) => word switch
     {
         "restarted" => new($"{master.Name} has restarted during the copy"),
-        "earlier release" => new(
-            "a release before 0.8 uses it, and might count a vote from before the restart; upgrade all processes"),
+        OutdatedClients.Reply => new(OutdatedClients.WhyNoCatchUp),
         "old enough" => new($"the uptime of {master.Name} is about to reach MaxTtl"),
         _ => new($"another process has {word} {master.Name}") { IsSuperseded = true },
     };

@@ -68,11 +68,11 @@ if verb == 'read locks' then
 end
 
 -- The remaining verbs write. Guarantees: none of them changes a master that may vote.
-local admitted, copier, blocked, earlier, last_max_ttl = unpack(KEYS, 1, 5)
+local admitted, copier, blocked, outdated, last_max_ttl = unpack(KEYS, 1, 5)
 if redis.call('GET', admitted) == run then return 'admitted' end
 if (redis.call('GET', copier) or process) ~= process then return 'claimed' end
 if verb == 'resign' then return redis.call('DEL', copier) >= 0 end
-if redis.call('GET', earlier) or redis.call('PTTL', last_max_ttl) == -1 then return 'earlier release' end
+if has_outdated_client(outdated, last_max_ttl) then return OUTDATED_CLIENT end
 if (string.match(info, 'uptime_in_seconds:(%d+)') + 1) * 1000 >= tonumber(voting_uptime) then return 'old enough' end
 redis.call('SET', copier, process, 'PX', claim_ttl)
 if verb == 'claim' then return true end

@@ -1,4 +1,5 @@
 // Explains a report in words. Each sentence is a list of nodes, in which keys and names are only text.
+import { gapOfOutdated } from "../compatibility/outdated.js";
 import { h } from "../dom.js";
 import { memberOf, number, plural, shown, span } from "../format.js";
 import { stepsOf } from "./steps.js";
@@ -52,7 +53,7 @@ export function gapsOf({ unreachable, outdated, lost }) {
   const names = members => members.map(memberOf).join(", ");
   return [
     unreachable && `No data from ${names(unreachable)}.`,
-    outdated && `Release 0.7 on ${names(outdated)} counts neither failures nor the waits inside clients.`,
+    outdated && gapOfOutdated(names(outdated)),
     lost && `The history of ${names(lost)} was lost in a crash.`,
   ].filter(Boolean).join(" ");
 }

@@ -54,7 +54,7 @@ internal sealed class LockExceptionCodec<T, TConverter> : IFieldCodec<T>
     public T ReadValue<TInput>(ref Reader<TInput> reader, Field field)
     {
         if (_isOwnConverter && field.WireType == WireType.TagDelimited && (field.FieldType ?? typeof(T)) == typeof(T)
-            && FieldLookahead.HasOnly(ref reader, LockExceptionSurrogate.FieldsOfRelease05))
+            && FieldLookahead.HasOnly(ref reader, LockExceptionLayout.FieldsOfRelease05))
         {
             var surrogate = default(LockExceptionSurrogate);
             _codecs.GetValueSerializer<LockExceptionSurrogate>().Deserialize(ref reader, ref surrogate);
