@@ -52,8 +52,8 @@ public sealed partial record LockLimits
     public TimeSpan LockDelay { get; init; }
 
     /// <summary>Whether a saved permit or upgradeable read lock counts as lost if the store has no record of its lock's
-    /// holders, as after a restart from release 0.6, or with an application's own lease store. Default: false, it is
-    /// resumed if it fits beside the holders that have called so far.</summary>
+    /// holders, as with an application's own lease store, or a lease that was written without a journal. Default:
+    /// false, it is resumed if it fits beside the holders that have called so far.</summary>
     public bool ResumeOnlyKnownHolders { get; init; }
 
     /// <summary>Validates a request. Returns the violated limit, or null if the request is valid.</summary>

@@ -52,7 +52,7 @@ internal sealed class IgnoredAcquireAnalyzer : DiagnosticAnalyzer
             && (type.Name is "AcquireResult" or "AcquireReply" || method.Name == "TryUpgradeAsync")
             && new CallResult(call) is { IsIgnored: true } result)
         {
-            // A warning about an assignment would fail builds that pass with release 0.6.
+            // A warning about an assignment would fail builds that pass today.
             var rule = IsMeantForTheExtension(call) && !result.IsAssigned ? WrongOverload : Unread;
             if (rule == WrongOverload || !call.IsExpectedToThrow())
             {

@@ -42,7 +42,7 @@ public sealed partial class OrleansLockService : IWaitGraph
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // A silo of an earlier release does not support this call.
+            // A silo that fails the call, or lacks its interface, shows no blockers.
             return [];
         }
     }

@@ -28,7 +28,7 @@ public sealed partial class OrleansLockService
         var seenUpTo = pages.Where(page => page.HasMore)
             .Select(page => page.Locks[^1].Key)
             .Min(StringComparer.Ordinal);
-        // A silo of an earlier release ignores the waiter filter, and returns no waiters.
+        // A silo that does not know the waiter filter ignores it, and returns no waiters.
         var locks = pages.SelectMany(page => page.Locks)
             .Where(found => query.Waiter.Length == 0 || found.Waiters.Length > 0)
             .Where(found => seenUpTo is null || string.CompareOrdinal(found.Key, seenUpTo) <= 0)

@@ -47,7 +47,7 @@ public sealed partial record AcquireOptions : IJsonOnDeserializing, IJsonOnDeser
 
     internal bool OutlivesActivationSpecified => GivenOutlivesActivation.HasValue;
 
-    // A strict reader of release 0.7 rejects this member, even if it is null.
+    // A strict reader that does not know this member rejects it, even if it is null.
     internal bool AllowMixedLimitsSpecified => AllowMixedLimits.HasValue;
 
     void IJsonOnDeserializing.OnDeserializing()

@@ -2,8 +2,8 @@ using Orleans.Concurrency;
 
 namespace LockActors.Contracts;
 
-/// <summary>The deadlock detection interface of a lock grain (<see cref="ILockGrain"/>). Silos of earlier releases do
-/// not implement it, so deadlocks that involve their locks are not detected.</summary>
+/// <summary>The deadlock detection interface of a lock grain (<see cref="ILockGrain"/>). If a silo does not implement
+/// it, deadlocks that involve its locks are not detected.</summary>
 [Alias("LockActors.ILockWaitsGrain")]
 [DefaultLockGrain]
 public interface ILockWaitsGrain : IGrainWithStringKey

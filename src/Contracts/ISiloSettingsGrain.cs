@@ -13,8 +13,8 @@ internal interface ISiloSettingsGrain : IGrainWithStringKey
     [Alias("Get")]
     ValueTask<Dictionary<string, string>?> GetAsync();
 
-    /// <summary>Looks for a lease in the silo's store; null if the grain is not on its silo. Silos up to release 0.7
-    /// lack this method, which their settings show.</summary>
+    /// <summary>Looks for a lease in the silo's store; null if the grain is not on its silo. A silo's settings show
+    /// whether it has this method.</summary>
     [Alias("FindLease")]
     Task<LeaseSighting?> FindLeaseAsync(string key, Guid leaseId);
 }

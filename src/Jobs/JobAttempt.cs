@@ -7,7 +7,7 @@ namespace LockActors.Jobs;
 /// why neither happened.</summary>
 /// <remarks>Instances take the occurrence's turn lock one at a time, so each waits until the previous one has finished
 /// or crashed. An occurrence that is then open but not done was interrupted. A claim without the open marker comes from
-/// an earlier release, which does not record completion.</remarks>
+/// an instance that does not record completion.</remarks>
 /// <param name="stopping">Cancelled when the host begins to stop; no run starts after that.</param>
 internal sealed class JobAttempt(
     JobDefinition job,

@@ -47,7 +47,8 @@ internal sealed class JobOccurrence
     /// <summary>The open marker: an instance intends to run the occurrence, and will record its completion.</summary>
     public LockKey OpenKey => KeyOf("open");
 
-    /// <summary>The claim: a run may have started. An earlier release uses only this key.</summary>
+    /// <summary>The claim: a run may have started. An instance that does not record completion uses only this key.
+    /// </summary>
     public LockKey ClaimKey => string.Create(CultureInfo.InvariantCulture, $"{_job.Key.Value}@{Due.UtcDateTime:s}Z");
 
     /// <summary>The done marker: the occurrence has an outcome.</summary>

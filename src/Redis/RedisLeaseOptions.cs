@@ -50,8 +50,8 @@ public sealed partial record RedisLeaseOptions
     public TimeSpan FenceRetention { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>Whether the fencing counter of a lock that is used once expires a minute after its lease, to save
-    /// memory. A high-water mark for each hash slot keeps tokens increasing instead. Enable it only if no release up to
-    /// 0.3 uses this Redis, because those ignore the marks. Default: false.</summary>
+    /// memory. A high-water mark for each hash slot keeps tokens increasing instead. Enable it only if every process
+    /// that uses this Redis reads the marks; the manual's page Upgrade says which do not. Default: false.</summary>
     public bool ShortFences { get; set; }
 
     /// <summary>Whether a Redis that may evict keys grants no lock, instead of causing a warning. That is a Redis with
@@ -64,7 +64,8 @@ public sealed partial record RedisLeaseOptions
     public bool TakeTurns { get; set; } = true;
 
     /// <summary>Whether <see cref="TakeTurns"/> leaves the lock free even if no process is known to have asked for it.
-    /// Third-party clients and releases before 0.7 leave no trace of asking. Default: false.</summary>
+    /// Third-party clients leave no trace of asking, nor do the processes that the manual's page Upgrade names.
+    /// Default: false.</summary>
     public bool AlwaysTakeTurns { get; set; }
 
     /// <summary>When a recently restarted master of a quorum votes again. Default:

@@ -15,7 +15,7 @@ public enum YoungMasters
 
     /// <summary>Like <see cref="Exclude"/>, but one process copies the leases and fencing counters of the other masters
     /// to a restarted one, which then votes within seconds. It needs a key prefix and the <c>SCAN</c> command.
-    /// Third-party clients and releases before 0.8 on the same keys must not take more than 4 s to collect their votes.
-    /// </summary>
+    /// Third-party clients on the same keys, and LockActors processes that do not know this value, must not take more
+    /// than 4 s to collect their votes.</summary>
     CatchUp = 2,
 }

@@ -34,7 +34,7 @@ internal sealed record LockExceptionState
         Field = (error as LockRejectedException)?.Violation.Field,
     };
 
-    /// <summary>Reads the state of a received exception. It is empty if the sender was of release 0.4.</summary>
+    /// <summary>Reads the state of a received exception. It is empty if the sender has added none.</summary>
     public static LockExceptionState In(LockException error) =>
         error.Data[DataKey] is string json
             ? JsonSerializer.Deserialize(json, LockExceptionJson.Default.LockExceptionState)!

@@ -12,7 +12,7 @@ public sealed class ReentrancyScopeJsonConverter : JsonConverter<ReentrancyScope
     /// <inheritdoc/>
     public override ReentrancyScope Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
-        // Releases before 0.6 wrote an object without the secret.
+        // A scope that was stored as an object lacks its secret, and so is none.
         if (reader.TokenType is JsonTokenType.Null or JsonTokenType.StartObject && reader.TrySkip())
         {
             return default;

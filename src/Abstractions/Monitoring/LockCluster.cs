@@ -20,7 +20,7 @@ public sealed record LockCluster
     /// <summary>The Redis masters of the lease store, as seen by the responding process.</summary>
     public IReadOnlyList<StoreMaster> Masters { get; init; } = [];
 
-    /// <summary>The findings of the store check. Null if the store has no check, or the responding process is of a
-    /// release up to 0.5.</summary>
+    /// <summary>The findings of the store check. Null if the store has no check, or the responding process does not
+    /// report findings.</summary>
     public IReadOnlyList<StoreFinding>? Findings { get; init; }
 }

@@ -19,7 +19,7 @@ public sealed partial record LockEvent
     public string? Holder { get; init; }
 
     /// <summary>The lock mode that was held or requested: <c>shared</c>, <c>upgradeable</c> or <c>semaphore</c>. Null
-    /// for an exclusive lock, and from servers of earlier releases.</summary>
+    /// for an exclusive lock, and from a server that reports no modes.</summary>
     public string? Mode { get; init; }
 
     /// <summary>The (first) fencing token of the lease; 0 where there is no lease.</summary>

@@ -28,7 +28,7 @@ public sealed record LockMember
     public IReadOnlyList<string>? BusiestKeys { get; init; }
 
     /// <summary>Whether the member can serve the keys of a silo that fails; null if it did not respond, is no silo, or
-    /// runs a release before 0.10.</summary>
+    /// does not report it.</summary>
     public bool? IsStandbyReady { get; init; }
 
     /// <summary>Why the member is not ready to be a standby, for example <c>leases are in memory</c>; otherwise null.

@@ -36,8 +36,8 @@ public readonly record struct AcquireReply(
     [MemberNotNullWhen(true, nameof(Grant))]
     public bool IsGranted => Outcome == LockOutcome.Granted;
 
-    /// <summary>Whether the request waited at an <c>AcquireGate</c>, and was never started. Before 0.9, only
-    /// the cause says so.</summary>
+    /// <summary>Whether the request waited at an <c>AcquireGate</c>, and was never started. In a reply without this
+    /// flag, only the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.AcquireOverload; init; }
 
     /// <summary>Creates a reply that rejects a request for violating a limit.</summary>

@@ -29,8 +29,7 @@ public enum EndReason
     /// <summary>The lease store no longer has the lease.</summary>
     Lost = 7,
 
-    /// <summary>Obsolete. The process that stored the lease crashed. Only the first release, whose clusters could store
-    /// leases in memory, returned this.</summary>
+    /// <summary>Obsolete. The process that stored the lease crashed. No service returns this reason.</summary>
     [Obsolete("No service returns this reason.")]
     [EditorBrowsable(EditorBrowsableState.Never)]
     Forgotten = 8,

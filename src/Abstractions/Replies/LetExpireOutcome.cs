@@ -12,7 +12,7 @@ public enum LetExpireOutcome
     /// <summary>The service did not respond in time, so the outcome is unknown. The call is safe to repeat.</summary>
     Unavailable = 3,
 
-    /// <summary>The service does not support the call, for example because it runs an earlier release. It will report
+    /// <summary>The service does not support the call, for example because it has not been upgraded yet. It will report
     /// the expiry as a loss.</summary>
     Unsupported = 4,
 }

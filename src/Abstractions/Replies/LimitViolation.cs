@@ -13,7 +13,8 @@ public sealed record LimitViolation(string Field, string Message)
     /// request until its wait timeout.</summary>
     public bool MayPass => Field == Waiters;
 
-    /// <summary>The allowed range, if a TTL was rejected. Before 0.9, only the message has it.</summary>
+    /// <summary>The allowed range, if a TTL was rejected. If the reply had no such fields, it is read from the message.
+    /// </summary>
     internal TtlRange? AllowedTtls
     {
         get => Field == TtlRejection.Field ? field ?? ReleasedMessages.ReadAllowedTtls(Message) : null;

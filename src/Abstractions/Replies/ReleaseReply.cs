@@ -17,8 +17,8 @@ public readonly record struct ReleaseReply(
     /// not carry this: a server keeps retrying after its client has exited.</summary>
     internal bool AwaitsStore { get; init; }
 
-    /// <summary>Whether the hold had been released before this call. The reply still equals that of the first release,
-    /// as callers that retry expect.</summary>
+    /// <summary>Whether the hold had been released before this call. The reply still equals the original one, as
+    /// callers that retry expect.</summary>
     internal bool IsRepeated
     {
         get => _repeated.IsSet;

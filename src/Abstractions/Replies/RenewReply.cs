@@ -36,8 +36,8 @@ public readonly record struct RenewReply(
     /// grant if the lease was written again after an activation had loaded and reported it.</summary>
     internal FencingToken Token { get; init; }
 
-    /// <summary>Whether the renewal waited at a <c>RenewalGate</c>, and was never started. Before 0.9, only
-    /// the cause says so.</summary>
+    /// <summary>Whether the renewal waited at a <c>RenewalGate</c>, and was never started. In a reply without this
+    /// flag, only the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.RenewalOverload; init; }
 
     /// <summary>The time on the monotonic clock at which the holder must treat the renewed lease as expired.</summary>

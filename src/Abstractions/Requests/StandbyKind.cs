@@ -6,6 +6,7 @@ internal enum StandbyKind : byte
     None,
     Plain,
 
-    /// <summary>The cluster has a silo of release 0.9, which frees a lock despite the holds in the store.</summary>
+    /// <summary>The cluster has a silo that counts holds only in its memory, and so frees a lock despite the holds in
+    /// the store.</summary>
     BesideHoldsInMemory,
 }

@@ -47,8 +47,8 @@ public sealed record LockSnapshot
     /// <summary>The number of waiting requests, which may exceed the length of <see cref="Waiters"/>.</summary>
     public int WaiterCount { get; init; }
 
-    /// <summary>The longest time that any current waiter has waited; null if there are no waiters, and from servers of
-    /// earlier releases.</summary>
+    /// <summary>The longest time that any current waiter has waited; null if there are no waiters, or the server does
+    /// not report it.</summary>
     public TimeSpan? LongestWait { get; init; }
 
     /// <summary>The waiters in queue order. In lists, only the waiters that match the query's waiter filter.</summary>

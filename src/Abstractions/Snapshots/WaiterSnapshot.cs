@@ -10,7 +10,7 @@ public sealed partial record WaiterSnapshot
     public string Name { get; init; } = "";
 
     /// <summary>The requested lock mode. An upgrade waits for <see cref="LockMode.Exclusive"/>. Default:
-    /// <see cref="LockMode.Exclusive"/>, also from servers of earlier releases.</summary>
+    /// <see cref="LockMode.Exclusive"/>, also if the server reports no mode.</summary>
     public LockMode Mode { get; init; }
 
     /// <summary>The number of semaphore permits requested. Default: 0, for the other modes.</summary>

@@ -68,7 +68,7 @@ public sealed record AcquireBody
     /// <summary>Whether a grant that had to wait is provisional until the caller confirms it. Default: false.</summary>
     public bool? Confirm { get; init; }
 
-    /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
+    /// <summary>Accepted and ignored.</summary>
     public bool? Keep { get; init; }
 
     /// <summary>Converts a lock request to its HTTP representation.</summary>
@@ -89,7 +89,7 @@ public sealed record AcquireBody
             Raises = request.Raises.IsNone ? null : request.Raises.Reveal(),
             Limit = request.Limit == 0 ? null : request.Limit,
 
-            // A server of release 0.7 rejects a field that it does not know.
+            // A server rejects a field that it does not know, so the default is omitted.
             AllowMixedLimits = request is { AllowMixedLimits: true, Mode: LockMode.Semaphore } ? true : null,
             Permits = request.Permits == 1 ? null : request.Permits,
             TokenBlock = request.TokenBlock == 1 ? null : request.TokenBlock,

@@ -62,8 +62,7 @@ internal static class WireEnumNames
         _ => mode.ToString(),
     };
 
-    /// <summary>Returns the name of a mode, or null for exclusive, which is omitted for compatibility with earlier
-    /// releases.</summary>
+    /// <summary>Returns the name of a mode, or null for exclusive, which is the default and is omitted.</summary>
     public static string? UnlessExclusive(LockMode mode) => mode == LockMode.Exclusive ? null : Of(mode);
 
     public static bool TryMode(string? name, out LockMode mode)

@@ -132,8 +132,7 @@ internal sealed class ActorMetrics(LockMeter meter)
         _failures.Add(count, tags);
     }
 
-    /// <summary>Exclusive leases have no mode tag, so that they stay in the series that earlier releases
-    /// export.</summary>
+    /// <summary>Exclusive leases have no mode tag, because existing dashboards and alerts read that series.</summary>
     private static TagList TagsOf(LockMode mode, string? family)
     {
         var tags = WireEnumNames.UnlessExclusive(mode) is { } name ? new TagList { { ModeTag, name } } : default;

@@ -11,8 +11,8 @@ internal sealed class BackendOptions(Session session)
 {
     private const string StoreVariable = "LOCKACTORS_STORE";
 
-    /// <summary>The values of the server's own --store flag. If the variable has one by mistake, it is ignored, as in
-    /// earlier releases.</summary>
+    /// <summary>The values of the server's own --store flag. If the variable has one by mistake, it is ignored.
+    /// </summary>
     private static readonly string[] KindsOfStore = ["none", "file", "redis", "redlock", "postgres"];
 
     private readonly Option<string[]> _store = new("--store")

@@ -168,7 +168,7 @@ internal static class RunCommand
     }
 
     /// <summary>Holds the locks for the rest of <c>--at-least</c> after a short command. If lockctl let them expire
-    /// instead, a server of an earlier release would count them as lost.</summary>
+    /// instead, a server without the route <c>let-expire</c> would count them as lost.</summary>
     /// <returns>A lock that was lost while the command ran. A renewal checks that now, because the release comes too
     /// late.</returns>
     private static async Task<LockKey?> HoldForMinimumAsync(Session session, LockSet held, TimeSpan left)

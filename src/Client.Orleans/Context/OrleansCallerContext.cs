@@ -11,8 +11,8 @@ namespace LockActors.Client.Orleans;
 /// context that worked is used first from then on.</remarks>
 internal sealed class OrleansCallerContext(ExecutionContext flow) : ICallerContext
 {
-    /// <summary>A filter can throw Orleans' own exceptions, and a silo of release 0.6 reports more rejections as
-    /// outages. So every third attempt during an apparent outage uses the other context.</summary>
+    /// <summary>Which attempts use the other context during an apparent outage: every third. A filter's rejection can
+    /// look like an outage, for example if it throws one of Orleans' own exceptions.</summary>
     private const int OtherContextEvery = 3;
 
     private static readonly AsyncLocal<OrleansCallerContext?> Running = new();

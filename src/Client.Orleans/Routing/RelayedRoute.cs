@@ -29,7 +29,7 @@ internal sealed class RelayedRoute(StandbyReferences grains, GrainId entry, Acti
         }
         catch (TypeLoadException)
         {
-            // A silo of an earlier release has joined, which this process's manifest does not show yet.
+            // A silo without the router's interface has joined, which this process's manifest does not show yet.
         }
 
         onRefused();

@@ -11,8 +11,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// </summary>
     private const int Routes = 16;
 
-    /// <summary>How many of them are tried first. After a rollback, a gateway of release 0.8 logs an error for each
-    /// ping, and reads no other call of this client meanwhile.</summary>
+    /// <summary>How many of them are tried first. A gateway that does not know the standby grains, as after a rollback,
+    /// logs an error for each ping, and reads no other call of this client meanwhile.</summary>
     private const int FirstRoutes = 3;
 
     /// <summary>How many overdue calls get a ping through their own gateway in one survey.</summary>
@@ -137,7 +137,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
             : new(chosen, cluster, time);
         if (current is null && detour is not null && !chosen.Relays)
         {
-            // The call filters of release 0.9 may reject this call, which every key needs.
+            // On a route that does not relay, call filters may reject this call, which every key needs.
             await chosen.Entry.LocateAsync([]).ConfigureAwait(false);
         }
 

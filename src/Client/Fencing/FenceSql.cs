@@ -7,7 +7,7 @@ namespace LockActors.Fencing;
 /// <param name="Raise">Raises the row of <c>@key</c> to <c>@token</c>, and locks it until the transaction ends. Returns
 /// the token, or no row if the stored token is higher.</param>
 /// <param name="PadsTexts">Whether the database ignores trailing spaces when it compares strings. If so, <c>@key</c>
-/// has none, and <c>@before</c> is the key as earlier releases wrote it.</param>
+/// has none, and <c>@before</c> is the unchanged key, under which the table may already have a token.</param>
 internal sealed record FenceSql(string Create, string Raise, bool PadsTexts = false)
 {
     /// <summary>Replaces a trailing space. No lock key can contain this character.</summary>

@@ -128,8 +128,8 @@ internal sealed class HttpBatcher(HttpSender calls, HttpLockOptions options, Tim
                 return;
             }
 
-            // A server of an earlier release has no batch route, and a proxy in front of it may return anything.
-            // Repeating a call is safe, because it carries its request id.
+            // A server may lack the batch route, and a proxy in front of it may return anything. Repeating a call is
+            // safe, because it carries its request id.
             var isTransient = answer.Status is 0 or TooManyRequests or >= BadGateway;
             if (!isTransient)
             {

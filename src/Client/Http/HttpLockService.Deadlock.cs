@@ -5,7 +5,7 @@ namespace LockActors.Client.Http;
 public sealed partial class HttpLockService
 {
     /// <inheritdoc/>
-    /// <remarks>The server performs the search. A server of an earlier release finds no deadlocks.</remarks>
+    /// <remarks>The server performs the search. A server without that route finds no deadlocks.</remarks>
     public async ValueTask<IReadOnlyList<DeadlockLink>> FindDeadlockAsync(
         LockKey key, DeadlockQuery query, CancellationToken cancellationToken = default)
     {

@@ -51,7 +51,7 @@ public sealed partial class HttpLockService
             key, "resume", ResumeBody.Of(request), WireJson.Default.ResumeBody, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);
 
-        // A server of an earlier release does not have the route, and a proxy may block it.
+        // A server may lack the route, and a proxy may block it.
         return answer.LacksRoute
             ? await RenewAsync(key, request.Lease, request.Ttl, cancellationToken).ConfigureAwait(false)
             : ReadRenew(answer);
@@ -93,7 +93,7 @@ public sealed partial class HttpLockService
             key, "let-expire", body, WireJson.Default.ReleaseBody, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);
 
-        // A server of an earlier release does not have the route, and a proxy may block it.
+        // A server may lack the route, and a proxy may block it.
         return answer.IsTransient
             ? LetExpireOutcome.Unavailable
             : answer.Read(WireJson.Default.LetExpireAnswer)?.ToOutcome() ?? LetExpireOutcome.Unsupported;

@@ -58,7 +58,7 @@ public sealed partial class HttpLockService
         {
             200 => answer.Read(MonitorJson.Default.StoreAgeAnswer)?.StoreAge ?? TimeSpan.Zero,
 
-            // A server up to release 0.5 lacks the route, and a proxy may not pass it on.
+            // A server may lack the route, and a proxy may not pass it on.
             403 or 404 => TimeSpan.Zero,
             _ => throw new LockUnavailableException(default, $"{_calls.Server} returned {answer.Explain()}"),
         };
@@ -67,7 +67,7 @@ public sealed partial class HttpLockService
     async ValueTask<IReadOnlyList<StoreFinding>?> IHasStoreFindings.ReadFindingsAsync(
         CancellationToken cancellationToken)
     {
-        // A server up to release 0.5 lacks the route.
+        // A server may lack the route.
         var answer = await _calls
             .SendAsync(HttpMethod.Get, "/v1/store-findings", null, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);

@@ -46,7 +46,7 @@ internal sealed class ClientInstruments(LockMeter meter)
     public static ClientInstruments Of(IMeterFactory? host) =>
         ByMeter.GetValue(LockMeter.Of(host), static meter => new(meter));
 
-    /// <summary>Exclusive locks have no mode tag, for compatibility with earlier releases.</summary>
+    /// <summary>Starts the span of an acquire. That of an exclusive lock has no mode tag.</summary>
     public static Activity? StartAcquire(LockKey key, LockMode mode) =>
         Source.StartActivity("lockactors.acquire", ActivityKind.Client)?.SetTag("lock.key", key.Value)
             .SetTag(ModeTag, WireEnumNames.UnlessExclusive(mode));

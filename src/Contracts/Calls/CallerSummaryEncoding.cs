@@ -4,8 +4,8 @@ using LockActors.Monitoring;
 namespace LockActors.Contracts;
 
 /// <summary>Encodes a <see cref="CallerSummary"/> for a lock grain as the cancellation of no request, plus a request
-/// context entry. A silo of an earlier release ignores it, and a call filter that admits the lock's callers admits it.
-/// </summary>
+/// context entry. A silo that does not know the entry ignores it, and a call filter that admits the lock's callers
+/// admits it.</summary>
 internal static class CallerSummaryEncoding
 {
     private const string Entry = "lockactors.caller-summary";

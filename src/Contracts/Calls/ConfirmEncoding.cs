@@ -1,7 +1,7 @@
 namespace LockActors.Contracts;
 
 /// <summary>Encodes the confirmation of one hold of a re-entrancy scope as a confirmation of its lease plus a request
-/// context entry. Without the entry, or on a silo of an earlier release, it confirms all holds.</summary>
+/// context entry. Without the entry, or on a silo that does not know it, it confirms all holds.</summary>
 internal static class ConfirmEncoding
 {
     private const string Entry = "lockactors.confirm";

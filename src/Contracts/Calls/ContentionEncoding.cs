@@ -4,7 +4,7 @@ using LockActors.Monitoring;
 namespace LockActors.Contracts;
 
 /// <summary>Asks a silo for its contention history, as <see cref="ILockMonitorGrain.OverviewAsync"/> with a request
-/// context entry. A silo of an earlier release ignores the entry, whereas it would log an unknown method as an error.
+/// context entry. A silo that does not know the entry ignores it, whereas it would log an unknown method as an error.
 /// </summary>
 internal static class ContentionEncoding
 {

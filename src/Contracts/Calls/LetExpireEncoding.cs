@@ -2,9 +2,7 @@ namespace LockActors.Contracts;
 
 /// <summary>Encodes <see cref="ILockService.LetExpireAsync"/> for a lock grain as a renewal with a zero TTL plus a
 /// request context entry.</summary>
-/// <remarks>A gateway or silo of an earlier release cannot deserialize a call to a new grain method, and logs a warning
-/// for each. It can read this message: it ignores the entry, and rejects the renewal without changing or logging
-/// anything.</remarks>
+/// <remarks>A silo that does not know the entry rejects the renewal without changing or logging anything.</remarks>
 internal static class LetExpireEncoding
 {
     private const string HoldEntry = "lockactors.let-expire";

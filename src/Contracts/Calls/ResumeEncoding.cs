@@ -4,8 +4,7 @@ namespace LockActors.Contracts;
 
 /// <summary>Encodes <see cref="ILockService.ResumeAsync"/> for a lock grain as a renewal plus a request context entry,
 /// which has the limit, a space and the holder name.</summary>
-/// <remarks>A gateway or silo of an earlier release could not read a call to a new grain method. It ignores the entry,
-/// and renews the lease.</remarks>
+/// <remarks>A silo that does not know the entry only renews the lease.</remarks>
 internal static class ResumeEncoding
 {
     public const string Entry = "lockactors.resume";

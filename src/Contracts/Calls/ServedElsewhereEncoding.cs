@@ -1,7 +1,7 @@
 namespace LockActors.Contracts;
 
 /// <summary>Marks the calls for a request that a standby has served. The grain then counts neither the timeout of its
-/// detached waiter, nor the refusal of its try-acquire. A silo of an earlier release ignores the mark.</summary>
+/// detached waiter, nor the refusal of its try-acquire. A silo that does not know the mark ignores it.</summary>
 internal static class ServedElsewhereEncoding
 {
     private const string Entry = "lockactors.served-elsewhere";

@@ -1,7 +1,7 @@
 namespace LockActors.Contracts;
 
 /// <summary>Asks a silo only for the findings of its store, as <see cref="ILockMonitorGrain.DescribeAsync"/> with a
-/// request context entry. A silo of an earlier release ignores the entry, and reports no findings.</summary>
+/// request context entry. A silo that does not know the entry reports no findings.</summary>
 internal static class StoreCheckEncoding
 {
     private const string Entry = "lockactors.store-findings";

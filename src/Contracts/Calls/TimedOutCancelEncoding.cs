@@ -1,7 +1,7 @@
 namespace LockActors.Contracts;
 
 /// <summary>Encodes <see cref="IReportsTimeouts.TimeOutAsync"/> for a lock grain as a cancellation plus a request
-/// context entry, which a silo of an earlier release ignores.</summary>
+/// context entry. A silo that does not know the entry only cancels the request.</summary>
 internal static class TimedOutCancelEncoding
 {
     private const string Entry = "lockactors.timed-out";

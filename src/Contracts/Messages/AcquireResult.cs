@@ -32,7 +32,8 @@ public sealed record AcquireResult
     [Id(5)]
     public string? Message { get; init; }
 
-    /// <summary>Null if there are none, and from a silo or through a gateway before 0.9.</summary>
+    /// <summary>The details of a failure. Null if there are none, or if the silo or the gateway does not know this
+    /// field.</summary>
     [Id(6)]
     internal FailureDetails? Details { get; init; }
 

@@ -17,13 +17,12 @@ public readonly record struct RenewCall
     [Id(2)]
     public required TimeSpan Ttl { get; init; }
 
-    /// <summary>The request context of the lease's holder; null if it is empty. A client of release 0.6 sends the
-    /// batch itself in the context of its first lease that has one.</summary>
+    /// <summary>The request context of the lease's holder; null if it is empty.</summary>
     [Id(3)]
     internal Dictionary<string, object>? Context { get; init; }
 
     /// <summary>The validity that the lease has left if this is a retry, which a busy silo serves by urgency. It is
-    /// null for a first attempt, and from clients before 0.8.</summary>
+    /// null for a first attempt, and from a client that does not know this field.</summary>
     [Id(4)]
     internal TimeSpan? ValidFor { get; init; }
 

@@ -37,15 +37,17 @@ public sealed record RenewResult
     internal bool WasFiltered { get; init; }
 
     /// <summary>The address of the silo that serves the lock, to which further batches can go directly. It is null from
-    /// a single silo, one without standbys, and one before 0.9.</summary>
+    /// a single silo, one without standbys, and one that does not know this field.</summary>
     [Id(7)]
     internal string? Silo { get; init; }
 
-    /// <summary>Null if there are none, and from a silo or through a gateway before 0.9.</summary>
+    /// <summary>The details of a failure. Null if there are none, or if the silo or the gateway does not know this
+    /// field.</summary>
     [Id(8)]
     internal FailureDetails? Details { get; init; }
 
-    /// <summary>See <see cref="RenewReply.Token"/>. It is 0 for a renewal, and from a silo before 0.10.</summary>
+    /// <summary>See <see cref="RenewReply.Token"/>. It is 0 for a renewal, and from a silo that does not know this
+    /// field.</summary>
     [Id(9)]
     internal long Token { get; init; }
 

@@ -6,8 +6,8 @@ namespace LockActors.Contracts;
 
 /// <summary>Registers Orleans converters, each only for a type that the application does not serialize itself.
 /// </summary>
-/// <remarks>An application may have stored and sent values with a converter of its own, before a release of LockActors
-/// had one. Orleans uses what is registered last, so a converter or codec that comes later wins too.</remarks>
+/// <remarks>An application may have stored and sent values with a converter of its own, and must still be able to read
+/// them. Orleans uses what is registered last, so a converter or codec that comes later wins too.</remarks>
 /// <param name="converters">The converter classes, each for one type.</param>
 internal abstract class DefaultConverters(params Type[] converters) : TypeManifestProviderBase
 {

@@ -33,22 +33,22 @@ public sealed record LockView
     [Id(6)]
     public string? Member { get; init; }
 
-    /// <summary>The longest time that any current waiter has waited; null if there are no waiters, and from silos of
-    /// earlier releases.</summary>
+    /// <summary>The longest time that any current waiter has waited; null if there are no waiters, or if the silo does
+    /// not report it.</summary>
     [Id(7)]
     public TimeSpan? LongestWait { get; init; }
 
-    /// <summary>The number of holders; 0 from silos of earlier releases.</summary>
+    /// <summary>The number of holders; 0 if the silo does not report it.</summary>
     [Id(9)]
     public int HolderCount { get; init; }
 
-    /// <summary>All holders, if there are several; empty otherwise, in lists, and from silos of earlier
-    /// releases.</summary>
+    /// <summary>All holders, if there are several; empty otherwise, in lists, or if the silo does not report it.
+    /// </summary>
     [Id(8)]
     public HolderView[] Holders { get; init; } = [];
 
-    /// <summary>Whether the silo knows the lease only from the lease store; false from silos of earlier
-    /// releases.</summary>
+    /// <summary>Whether the silo knows the lease only from the lease store; false if the silo does not report it.
+    /// </summary>
     [Id(10)]
     public bool IsHeldElsewhere { get; init; }
 

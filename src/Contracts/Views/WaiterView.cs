@@ -26,7 +26,7 @@ public sealed partial record WaiterView
     [Id(4)]
     public bool Connected { get; init; }
 
-    /// <summary>The requested lock mode; exclusive from silos of earlier releases.</summary>
+    /// <summary>The requested lock mode; exclusive if the silo does not report it.</summary>
     [Id(5)]
     public LockMode Mode { get; init; }
 

@@ -6,8 +6,7 @@ namespace LockActors.Engine;
 /// <summary>Formats and parses the text of a <see cref="HolderJournal"/>, which is the same in every store.</summary>
 /// <remarks>Each line ends with a line feed, and times are in milliseconds. The holder's name is last because it may
 /// contain spaces. The Redis script reads the last two fields of the last line. Another format needs another tag than
-/// <c>C1</c>, so that this release treats its holders as unknown. Release 0.7 does so with a journal that has a line
-/// <c>M</c>.
+/// <c>C1</c>, so that this parser treats its holders as unknown.
 /// <code>
 /// H LEASE REQUEST SCOPE TOKEN GRANTED_AT UNTIL TTL IS_DONE NAME     a holder was admitted or has changed
 /// M LEASE                                                           that holder allows mixed limits

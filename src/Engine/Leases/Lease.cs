@@ -2,8 +2,9 @@ namespace LockActors.Engine;
 
 /// <summary>The lease as it is in the store: one lease for all holders of the lock. It is a struct, so that a grant
 /// allocates nothing.</summary>
-/// <remarks>The number of reserved tokens serves as the epoch, because earlier releases would misread a new field. The
-/// remaining time cannot show a claim: the lease may have been rewritten, or may have the longest TTL.</remarks>
+/// <remarks>The number of reserved tokens serves as the epoch, because the stored formats have no room for another
+/// field. The remaining time cannot show a claim: the lease may have been rewritten, or may have the longest TTL.
+/// </remarks>
 internal struct Lease
 {
     public LeaseId Id;

@@ -1,8 +1,8 @@
 namespace LockActors.Engine;
 
-/// <summary>The rules for a shared lease that was adopted without a complete record of its holders, because an earlier
-/// release wrote it, the store has none, or its silo crashed while the lock was hot. Until it would have expired, any
-/// id of its group may be a holder's.</summary>
+/// <summary>The rules for a shared lease that was adopted without a complete record of its holders, because its writer
+/// kept no journal, the store has none, or its silo crashed while the lock was hot. Until it would have expired, any id
+/// of its group may be a holder's.</summary>
 internal static class UnknownHolders
 {
     /// <summary>Adds the placeholder for unknown holders. Operators see it as the lease's first holder.</summary>

@@ -6,7 +6,7 @@ namespace LockActors.Engine;
 /// <summary>Formats and parses the <see cref="HolderJournal"/> of an exclusive lease with a re-entrancy scope, which
 /// lists the scope's holds. Every write is a snapshot.</summary>
 /// <remarks>Its version is the lease's last fencing token. A process that does not write the journal adds a token when
-/// it claims the lease, so the journal then no longer counts. Earlier releases never read it.
+/// it claims the lease, so the journal then no longer counts.
 /// <code>
 /// S STATE REQUEST       a hold, oldest first; STATE is U, H, D or E for a HoldState
 /// C1 ...                the end of the write, as in JournalFormat

@@ -1,8 +1,8 @@
 namespace LockActors.Engine;
 
 /// <summary>The limit that a store keeps for a semaphore, as one lease finds it. It is fixed while any lease has a
-/// holder that does not allow mixed limits. Otherwise it stays as it was, because release 0.7 always compares it.
-/// </summary>
+/// holder that does not allow mixed limits. Otherwise it stays as it was, because a process that knows no mixed limits
+/// always compares it.</summary>
 /// <param name="Value">The stored limit.</param>
 /// <param name="IsFixedByOthers">Whether another lease fixes it.</param>
 /// <param name="Mixes">Whether this lease does not fix it.</param>

@@ -55,7 +55,9 @@ internal static class GrainMessageMapper
             ApiKeyName = call.ApiKeyName,
             TraceId = call.TraceId,
             Raises = LeaseId.FromBits(call.Raises),
-            Permits = call is { Permits: 0, Mode: not LockMode.Semaphore } ? 1 : call.Permits, // Of an earlier client.
+
+            // A call without this field has 0.
+            Permits = call is { Permits: 0, Mode: not LockMode.Semaphore } ? 1 : call.Permits,
             Ttl = call.Ttl,
             Wait = call.Wait,
             WaitedFor = call.WaitedFor,

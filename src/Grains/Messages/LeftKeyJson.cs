@@ -31,7 +31,7 @@ internal sealed partial class LeftKeyJson : JsonSerializerContext
             writer.WriteStringValue(value.ToBits());
     }
 
-    /// <summary>Writes a token as an object with one property, as the first releases did.</summary>
+    /// <summary>Writes a token as an object with one property, which is the form that every silo reads.</summary>
     internal sealed class TokenConverter : JsonConverter<FencingToken>
     {
         private const string Name = "Value";

@@ -162,7 +162,7 @@ internal sealed class SiloComparer(
         }
     }
 
-    /// <returns>Null if the silo has no lock grains, or is of a release up to 0.4, which reports no settings.</returns>
+    /// <returns>Null if the silo has no lock grains, or reports no settings.</returns>
     private async Task<Dictionary<string, string>?> ReadSettingsAsync(
         SiloAddress other, CancellationToken cancellationToken)
     {

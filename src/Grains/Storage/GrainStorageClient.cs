@@ -55,7 +55,7 @@ internal sealed class GrainStorageClient(
             return second;
         }
 
-        // Earlier releases neither record the owner of a row nor read a second row.
+        // A row without an owner, or one that a silo without second rows may use, stays shared by both locks.
         return first.Row.Key is null || hasOneRowSilos()
             ? first
             : second with { Row = new LeaseRow { Fence = first.Row.Fence } };

@@ -39,11 +39,11 @@ internal sealed class LeaseRow
     [Id(8)]
     public long Fence { get; set; }
 
-    /// <summary>The key of the lock that owns the row; null in rows of earlier releases.</summary>
+    /// <summary>The key of the lock that owns the row; null if its writer did not record that.</summary>
     [Id(9)]
     public string? Key { get; set; }
 
-    /// <summary>The text of the lease's holder journal; null in rows that an earlier release wrote.</summary>
+    /// <summary>The text of the lease's holder journal; null if the row's writer kept none.</summary>
     [Id(10)]
     public string? Journal { get; set; }
 

@@ -1,6 +1,6 @@
 namespace LockActors.Wire;
 
-/// <summary>The header that marks a cancellation as a timeout. A server of an earlier release ignores it, whereas it
+/// <summary>The header that marks a cancellation as a timeout. A server that does not know it ignores it, whereas it
 /// would refuse an unknown field.</summary>
 internal static class CancelReasonHeader
 {

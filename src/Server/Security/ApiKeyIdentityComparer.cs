@@ -25,6 +25,6 @@ internal static class ApiKeyIdentityComparer
     public static ApiKeyEntry EntryOfUser(string id, ApiRole role) => new() { Name = $"\0\0{id}", Role = role };
 
     /// <summary>Returns just the caller's name if that is unambiguous, so that the identity survives a change of role
-    /// or prefixes and matches servers of earlier releases.</summary>
+    /// or prefixes and is the same on servers that know callers only by name.</summary>
     public static string NameOf(ApiKeyEntry key) => key.HasAmbiguousName ? $"\0{Of(key)}" : key.Name;
 }

@@ -9,7 +9,7 @@ namespace LockActors.Server.Security;
 /// <summary>Encrypts event ids for API keys with prefixes, because a position reveals event counts of all locks. The
 /// encryption key is derived from the hashes of all API keys, which every server of a cluster knows and no tenant
 /// does.</summary>
-/// <remarks>A server that cannot decrypt an id, because it runs an earlier release or has other keys, treats it as the
+/// <remarks>A server that cannot decrypt an id, because it does not encrypt ids or has other keys, treats it as the
 /// position of a departed process: it reports a possible gap, and sends all buffered events.</remarks>
 internal sealed class EncryptedEventIds(IOptions<LockServerOptions> options)
 {

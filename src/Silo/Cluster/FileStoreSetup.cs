@@ -44,8 +44,9 @@ internal static partial class FileStoreSetup
     }
 
     /// <summary>Takes exclusive ownership of the file, because two servers would take over each other's read locks. The
-    /// operating system frees the claim if the server is killed. The claim inside the lease file cannot be deleted; an
-    /// earlier release and systems other than Linux use only the one on the <c>-server</c> file.</summary>
+    /// operating system frees the claim if the server is killed. The claim inside the lease file cannot be deleted; not
+    /// every server takes it, for example on systems other than Linux, but all take the one on the <c>-server</c> file.
+    /// </summary>
     private static FileStream Claim(string path, FileLeaseStore store)
     {
         try

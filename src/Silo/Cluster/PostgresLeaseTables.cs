@@ -4,7 +4,8 @@ namespace LockActors.Silo.Cluster;
 
 /// <summary>Creates the tables for <c>--store postgres</c> if they are missing, before grain storage uses
 /// them.</summary>
-internal sealed partial class PostgresLeaseTables(PostgresConnections connections) : ILifecycleParticipant<ISiloLifecycle>
+internal sealed partial class PostgresLeaseTables(PostgresConnections connections)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>An arbitrary advisory lock id, which serializes silos that start at the same time.</summary>
     private const long AdvisoryLockId = 0x10C4AC70;

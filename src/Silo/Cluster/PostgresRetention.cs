@@ -159,8 +159,8 @@ internal sealed class PostgresRetention(
 
     private readonly record struct Row(string Service, string Kind, string Lock, int Version, TimeSpan Ttl)
     {
-        /// <summary>Whether the row may be deleted. Servers of earlier releases record no retention, so the lease's own
-        /// TTL is checked as well.</summary>
+        /// <summary>Whether the row may be deleted. A server may have recorded no retention, so the lease's own TTL is
+        /// checked as well.</summary>
         public bool IsOver(TimeSpan unchangedFor, TimeSpan retention) =>
             unchangedFor >= retention && unchangedFor >= 2 * Ttl;
     }

@@ -41,7 +41,7 @@ internal sealed record PostgresTableLocations(
     public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     /// <summary>Chooses the schema whose tables hold the leases, or in which to create them. Behind a pooler that drops
-    /// the search path, earlier releases created them in the role's default schema.</summary>
+    /// the search path, existing tables may be in the role's default schema.</summary>
     /// <param name="named">The schema that the connection string asks for.</param>
     /// <exception cref="ServerHostException">Other silos may use other tables.</exception>
     public string Choose(string named)

@@ -63,14 +63,13 @@ internal static class FileFormat
         database.Scalar("SELECT fence FROM swept");
     }
 
-    /// <summary>The boot whose clock the leases count by; empty if unknown. Release 0.4 neither creates nor reads
-    /// its table.</summary>
+    /// <summary>The boot whose clock the leases count by; empty if unknown. A file may lack its table.</summary>
     public static string ReadBoot(SqliteDatabase database) =>
         database.Scalar("SELECT name FROM sqlite_master WHERE name = 'boot'") is null
             ? ""
             : database.Scalar("SELECT id FROM boot") ?? "";
 
-    /// <summary>When the file was created; null if that was before release 0.6, which added the table.</summary>
+    /// <summary>When the file was created; null if it was created without that table.</summary>
     public static DateTimeOffset? ReadCreated(SqliteDatabase database) =>
         database.Scalar("SELECT name FROM sqlite_master WHERE name = 'created'") is not null
         && long.TryParse(database.Scalar("SELECT unix_ms FROM created"), CultureInfo.InvariantCulture, out var created)

@@ -7,7 +7,7 @@ namespace LockActors.Sqlite;
 /// rows count only while their lease has a <see cref="StoredLease.JournalVersion"/>.</summary>
 internal sealed class JournalTable(SqliteDatabase database)
 {
-    /// <summary>Releases before 0.7 neither create nor read the table.</summary>
+    /// <summary>Creates the table, which an existing file may lack.</summary>
     public const string Create =
         """
         CREATE TABLE IF NOT EXISTS journals (

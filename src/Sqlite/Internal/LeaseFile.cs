@@ -262,8 +262,8 @@ internal sealed class LeaseFile : IDisposable
         }
     }
 
-    /// <summary>Moves the leases to this boot's clock, before this process reads any. The rows keep their meaning, so
-    /// release 0.4 still reads them correctly.</summary>
+    /// <summary>Moves the leases to this boot's clock, before this process reads any. The rows keep their meaning, so a
+    /// process that ignores boots still reads them correctly.</summary>
     private void AdoptLeasesOfOtherBoots()
     {
         BlockingPoller.Until(() => TryBegin(flushes: true));

@@ -11,8 +11,8 @@ internal readonly record struct MonotonicInterval(TimeSpan From, TimeSpan For)
     /// wrong time zone, and still lets a daily job find yesterday's lease expired.</summary>
     private static readonly TimeSpan WallClockTolerance = TimeSpan.FromHours(15);
 
-    /// <summary>The wall-clock time, in microseconds since 1970, by which the interval has ended for any later boot.
-    /// It is 0 if unknown: release 0.4 drops it when it writes the row.</summary>
+    /// <summary>The wall-clock time, in microseconds since 1970, by which the interval has ended for any later boot. It
+    /// is 0 if unknown: a process that does not know this field drops it when it writes the row.</summary>
     public long EndsBy { get; init; }
 
     public TimeSpan Left(TimeSpan now) => (From > now ? TimeSpan.Zero : From) + For - now;

@@ -40,7 +40,7 @@ internal static class NetworkFileSystemDetector
     }
 
     /// <summary>Whether a file system is a network or cluster one, by its type or by .NET's drive type.</summary>
-    /// <remarks>Any other is usually used by one machine, and release 0.4 accepted it.</remarks>
+    /// <remarks>Any other is usually used by one machine, and existing lease files may be on it.</remarks>
     /// <param name="name">The result of <see cref="SharedNameOf"/>.</param>
     public static bool IsNetworkDrive(string path, string name) =>
         (Shared.Contains(name)

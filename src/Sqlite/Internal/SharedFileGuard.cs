@@ -6,7 +6,7 @@ namespace LockActors.Sqlite;
 /// <remarks>The order of use is the constructor, opening the database, <see cref="Join"/>, transactions,
 /// <see cref="Leave"/>, closing the database, <see cref="Dispose"/>. The guard uses kernel locks, because a process
 /// with another write-ahead log would not see a record in the database. The file must stay in WAL mode, which cannot be
-/// changed while processes of release 0.4 use it.</remarks>
+/// changed while processes without this guard use it.</remarks>
 internal sealed class SharedFileGuard : IDisposable
 {
     public const string Restart = "stop all processes of the file, and start them once no lock of it can be held";
@@ -156,8 +156,8 @@ internal sealed class SharedFileGuard : IDisposable
             : null;
     }
 
-    /// <summary>Release 0.4 and other programs publish no claims. But a connection that has the file locked in
-    /// WAL mode also has its -shm file locked, and that must be the one under this name.</summary>
+    /// <summary>Programs without this guard publish no claims. But a connection that has the file locked in WAL mode
+    /// also has its -shm file locked, and that must be the one under this name.</summary>
     private bool SharesWithUnguardedConnections()
     {
         OpenMemory();

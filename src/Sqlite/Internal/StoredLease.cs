@@ -21,11 +21,12 @@ internal sealed class StoredLease
     /// <summary>The number of permits of a semaphore lease; otherwise 0.</summary>
     public int Permits { get; set; }
 
-    /// <summary>See <see cref="StoredLimit.Mixes"/>. Release 0.7 drops it when it writes the row.</summary>
+    /// <summary>See <see cref="StoredLimit.Mixes"/>. A process that does not know this field drops it when it writes
+    /// the row.</summary>
     public bool MixesLimits { get; set; }
 
-    /// <summary>The version of its holders in the <see cref="JournalTable"/>, or 0 if it has none there. An earlier
-    /// release drops it when it writes the row.</summary>
+    /// <summary>The version of its holders in the <see cref="JournalTable"/>, or 0 if it has none there. A process
+    /// without journals drops it when it writes the row.</summary>
     public long JournalVersion { get; set; }
 
     [JsonIgnore]

@@ -6,7 +6,7 @@ namespace LockActors;
 /// <remarks>As part of the id, the tag needs no stored field of its own. The other 96 bits stay secret.</remarks>
 internal readonly record struct CacheTag(uint Bits)
 {
-    // 0x5eaf is reserved: an earlier release marks other leases with it.
+    // 0x5eaf is reserved: stored leases may have it with another meaning.
     private const uint Cached = 0x5eb0;
 
     public ushort Address => (ushort)Bits;

@@ -1,7 +1,7 @@
 namespace LockActors;
 
-/// <summary>The ways to write a duration besides <c>10s</c> and <c>00:00:10</c>. Each is ambiguous, so it is accepted
-/// only where an earlier release accepted it.</summary>
+/// <summary>The ways to write a duration besides <c>10s</c> and <c>00:00:10</c>. Each is ambiguous, so each caller
+/// names the ones that it accepts.</summary>
 [Flags]
 internal enum DurationForms
 {

@@ -12,7 +12,8 @@ internal sealed record CallerSummary(FamilyContention Totals, long Id = 0)
     /// <summary>The name of totals whose keys belong to different families.</summary>
     public const string AnyFamily = "*";
 
-    /// <summary>The callers of the key itself that are still waiting, or null. Release 0.8 ignores it.</summary>
+    /// <summary>The callers of the key itself that are still waiting, or null. A lock service without backlogs ignores
+    /// it.</summary>
     public BacklogReport? Backlog { get; init; }
 
     /// <summary>Whether its sender may use only some keys, and so must not distort the figures of the whole service.

@@ -32,11 +32,11 @@ public sealed record FamilyContention
     /// <summary>The wait times of the requests that timed out, were cancelled or failed.</summary>
     public DurationSummary FailedWait { get => field ?? DurationSummary.Empty; init; }
 
-    /// <summary>The wait times of <c>wait</c> and <c>failedWait</c> together; null in a report of
-    /// release 0.7.</summary>
+    /// <summary>The wait times of <c>wait</c> and <c>failedWait</c> together; null in a report without
+    /// <c>hasFailures</c>.</summary>
     public DurationSummary? AllWaits { get; init; }
 
-    /// <summary>The other requests that ended without the lock; null in a report of release 0.7.</summary>
+    /// <summary>The other requests that ended without the lock; null in a report without <c>hasFailures</c>.</summary>
     public RequestFailures? Failures { get; init; }
 
     /// <summary>Why requests failed, the most frequent reason first.</summary>

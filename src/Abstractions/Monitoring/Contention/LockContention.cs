@@ -22,18 +22,18 @@ public sealed record LockContention
     /// <summary>The key families, with the most time waited first.</summary>
     public IReadOnlyList<FamilyContention> Families { get; init; } = [];
 
-    /// <summary>The members whose data is missing, because they did not respond or run a release up to 0.6; null if
+    /// <summary>The members whose data is missing, because they did not respond or keep no contention history; null if
     /// there are none.</summary>
     public IReadOnlyList<string>? Unreachable { get; init; }
 
-    /// <summary>The members that count no <c>failures</c> and no waits inside clients, because
-    /// they run release 0.7; null if there are none.</summary>
+    /// <summary>The members that count no <c>failures</c> and no waits inside clients, because they need an upgrade;
+    /// null if there are none.</summary>
     public IReadOnlyList<string>? Outdated { get; init; }
 
     /// <summary>The members that were declared dead during the period or later, whose history is lost; null if there
     /// are none.</summary>
     public IReadOnlyList<string>? Lost { get; init; }
 
-    /// <summary>Whether the report has <c>failures</c>, as from release 0.8 on.</summary>
+    /// <summary>Whether the report has <c>failures</c>.</summary>
     public bool HasFailures { get; init; }
 }

@@ -13,7 +13,7 @@ internal sealed class KeyFamilyTags
     private const int Capacity = 150;
     private const string Other = "(other)";
 
-    /// <summary>How many families are tagged immediately, as in release 0.7. Alerts may name them.</summary>
+    /// <summary>How many families are tagged immediately. Alerts may name them.</summary>
     private const int TrustedFamilies = 100;
 
     /// <summary>After those, how many values of a part get a tag at once.</summary>

@@ -3,8 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace LockActors.Client;
 
-/// <summary>The JSON form of <see cref="AcquireOptions"/>. It has a value for every option of release 0.6, whose
-/// source-generated reader would take a missing one for zero.</summary>
+/// <summary>The JSON form of <see cref="AcquireOptions"/>. It has a value for each option with a default, because a
+/// source-generated reader may take a missing one for zero.</summary>
 internal record struct AcquireOptionsJson
 {
     public TimeSpan? Wait { get; set; }

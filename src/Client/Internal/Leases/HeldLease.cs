@@ -16,7 +16,7 @@ internal sealed partial class HeldLease : IDeadlineOwner
     // server gave the request another id.
     private readonly RequestId? _hold;
     private readonly RenewalSchedule _schedule;
-    // The end of MinHold. An earlier release is deferred until then.
+    // The end of MinHold. Until then, a release is deferred.
     private readonly TimeSpan _minHoldUntil;
     private readonly TimeSpan _ttl;
     private readonly bool _mayReuse;

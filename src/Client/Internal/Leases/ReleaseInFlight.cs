@@ -8,7 +8,7 @@ internal struct ReleaseInFlight
 
     public bool IsInFlight { get; set; }
 
-    /// <returns>Always false, because the first release ended the hold.</returns>
+    /// <returns>Always false, because the call in flight has ended the hold.</returns>
     public ValueTask<bool> JoinAsync(CancellationToken cancellationToken)
     {
         if (!IsInFlight)

@@ -8,8 +8,8 @@ namespace LockActors.Redis;
 /// <summary>Formats and parses the value of a fencing counter key:
 /// <c>LAST|FIRST|LEASE|REQUEST|SCOPE|HOLDER</c>.</summary>
 /// <remarks>A plus sign follows the request if the lease has been re-entered, and the scope may be empty. The holder's
-/// name is last because it may contain anything. The first release wrote neither SCOPE nor its bar, so a fifth part
-/// that is not a scope belongs to a name that contains a bar.</remarks>
+/// name is last because it may contain anything. A stored record may lack SCOPE and its bar, so a fifth part that is
+/// not a scope belongs to a name that contains a bar.</remarks>
 internal static class FenceRecord
 {
     /// <summary>How many digits of a lease id stay when a shared lease is renamed or upgraded.</summary>

@@ -3,8 +3,8 @@ using LockActors.Engine;
 namespace LockActors.Redis;
 
 /// <summary>The holder journal of a lease on one master.</summary>
-/// <param name="Early">By how much it expires before its lease. A copy keeps that, because it shows that an earlier
-/// release has extended the lease without recording its holders.</param>
+/// <param name="Early">By how much it expires before its lease. A copy keeps that, because it shows that a process
+/// without journals has extended the lease without recording its holders.</param>
 internal sealed record JournalReading(string Text, long Version, TimeSpan Early)
 {
     /// <summary>Combines the journals that several masters have of one lease.</summary>

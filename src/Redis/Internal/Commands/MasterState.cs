@@ -51,8 +51,8 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         };
     }
 
-    /// <summary>Finds the holder journal of a lease. If the lease outlasts it, an earlier release has extended the
-    /// lease, and may have changed its holders.</summary>
+    /// <summary>Finds the holder journal of a lease. If the lease outlasts it, a process without journals has extended
+    /// the lease, and may have changed its holders.</summary>
     public StoredJournal? JournalOf(LeaseId lease, TimeSpan leaseLeft)
     {
         foreach (var (text, left) in Journals ?? [])

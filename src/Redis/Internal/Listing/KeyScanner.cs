@@ -4,8 +4,8 @@ using StackExchange.Redis;
 namespace LockActors.Redis;
 
 /// <summary>Finds the keys of locks on a Redis with <c>SCAN</c>.</summary>
-/// <remarks>An index of held locks would cost every grant a write in another hash slot, and would miss earlier releases
-/// and third-party clients.</remarks>
+/// <remarks>An index of held locks would cost every grant a write in another hash slot, and would miss the locks of
+/// third-party clients, and of any other process that does not write it.</remarks>
 internal sealed class KeyScanner(string keyPrefix, TimeSpan timeout, TimeProvider time)
 {
     /// <summary>Bounds the memory of <see cref="FindLocksAsync"/>.</summary>

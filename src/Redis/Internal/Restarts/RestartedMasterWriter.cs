@@ -3,7 +3,8 @@ namespace LockActors.Redis;
 /// <summary>Sends calls to a recently restarted master of a quorum. Its vote counts only for the leases that it has
 /// kept. It still gets every grant and renewal, so that it has all leases when it may vote again.</summary>
 /// <remarks>A lease is written only after the other masters have accepted it. A failed round thus leaves nothing that
-/// an earlier release could count as kept, and a new quorum shows no use until it is initialized.</remarks>
+/// one of the <see cref="OutdatedClients"/> could count as kept, and a new quorum shows no use until it is initialized.
+/// </remarks>
 /// <param name="marksTtl">The longest time for which the master has no vote.</param>
 /// <param name="whyNoVote">Explains the missing vote.</param>
 internal sealed class RestartedMasterWriter(RedisMaster master, TimeSpan marksTtl, Func<string?> whyNoVote)

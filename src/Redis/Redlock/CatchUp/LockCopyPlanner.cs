@@ -102,7 +102,7 @@ internal sealed class LockCopyPlanner(string name, int majority, LockReading? ke
 
     /// <summary>Whether the target has a lease of a lock that the quorum has granted. An application that locks on the
     /// target alone leaves neither a lease, this lease's record nor a later token on a source. The record of an earlier
-    /// lease proves nothing, because release 0.8 has copied those.</summary>
+    /// lease proves nothing, because a copy may have brought it there.</summary>
     private bool IsLeaseOfQuorum(LockReading target, IReadOnlyList<LockReading> sources)
     {
         // Raising the counters may have replaced the record of a kept lease.

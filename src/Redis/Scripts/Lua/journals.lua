@@ -1,7 +1,7 @@
 -- The holder journals of shared leases and of scopes (see HolderJournal.cs and ScopeJournal.cs). A journal is a string
--- that ends with the id of its lease and its version, and expires with the lock. It is a string because the users of
--- earlier releases may run no commands for hashes or lists. For the same reason its key is not declared, and GETRANGE
--- and APPEND are optional. If the key is forbidden, holders are not recorded.
+-- that ends with the id of its lease and its version, and expires with the lock. It is a string because an existing ACL
+-- may allow no commands for hashes or lists. For the same reason its key is not declared, and GETRANGE and APPEND are
+-- optional. If the key is forbidden, holders are not recorded.
 
 local journal_module
 

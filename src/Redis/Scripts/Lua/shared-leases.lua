@@ -2,11 +2,11 @@
 -- semaphore. Each service has one lease for all of its holders. The id of a shared lease ends in twelve zeros.
 --
 -- The lock's value is the id of a single read lease, 'readers:LEASE UNTIL;...' or 'permitsLIMIT:LEASE UNTIL
--- PERMITS;...', in milliseconds on this Redis's clock. The key expires with its last lease. Earlier releases treat the
--- last two forms as a third-party client's key.
+-- PERMITS;...', in milliseconds on this Redis's clock. The key expires with its last lease. A process without shared
+-- leases treats the last two forms as a third-party client's key.
 --
--- An entry ends in ' m' if all holders of its lease allow mixed limits. LIMIT follows the rules of StoredLimit.cs.
--- Release 0.7 ignores that mark, and drops it when it writes the value.
+-- An entry ends in ' m' if all holders of its lease allow mixed limits. LIMIT follows the rules of StoredLimit.cs. A
+-- process without mixed limits ignores that mark, and drops it when it writes the value.
 --
 -- The first token in the fence record is the token of all readers, and identifies the leases that belong together.
 -- Holders of permits take further tokens from the counter. Without the right to run TIME, joining is an error.

@@ -7,7 +7,7 @@ namespace LockActors.Silo.Cluster.Routing;
 /// <summary>Configures how a call finds its grain: the grain directory, its cache, and placement.</summary>
 /// <remarks>The distributed directory is the default although it is experimental: with the local one, a silo that
 /// leaves also deactivates grains on healthy silos. The colocated one cannot be the default, because its silos cannot
-/// join a cluster of an earlier release.</remarks>
+/// join a running cluster that has another directory.</remarks>
 internal static class GrainRoutingSetup
 {
     /// <summary>The capacity of the directory cache. An entry takes about 340 bytes, and most locks are used

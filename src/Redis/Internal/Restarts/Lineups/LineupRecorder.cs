@@ -5,8 +5,8 @@ namespace LockActors.Redis;
 
 /// <summary>Records on the masters of a quorum which Redis processes they are, so that every client notices a
 /// replacement. The uptime does not show one, because a spare may have run for a long time.</summary>
-/// <remarks>A master without a recorded predecessor is judged by its uptime alone. That lets a new quorum, and one that
-/// only release 0.8 has used, vote as before.</remarks>
+/// <remarks>A master without a recorded predecessor is judged by its uptime alone. That lets a new quorum, and one
+/// whose clients have recorded nothing, vote.</remarks>
 internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
