@@ -3,7 +3,8 @@ using Orleans.Metadata;
 
 namespace LockActors.Contracts;
 
-/// <summary>What the silos of a cluster support, by their grain manifests.</summary>
+/// <summary>What the silos of a cluster support, by their grain manifests. The caller of a new grain method asks here
+/// whether every silo that may see the call knows it.</summary>
 internal sealed partial class ClusterFeatures
 {
     /// <summary>The property of a lock grain that supports the second rows of colliding names in a grain storage.
