@@ -12,7 +12,7 @@ public sealed partial class LockActor
 
     /// <summary>Loads the key's state from the lease store, unless it is loaded already.</summary>
     /// <returns>False if the store did not answer. The next call tries again.</returns>
-    public Task<bool> LoadAsync() => _machine.AwaitsRestore ? InquireAsync(new()).AsTask() : Task.FromResult(!IsOver);
+    public Task<bool> LoadAsync() => _machine.AwaitsRestore ? ReadStoreAsync(new()).AsTask() : Task.FromResult(!IsOver);
 
     /// <summary>Takes a snapshot of the lock that includes what only the lease store knows: holders in other processes,
     /// and third-party clients.</summary>
@@ -55,7 +55,7 @@ public sealed partial class LockActor
             }
         }
 
-        return InquireAsync(load);
+        return ReadStoreAsync(load);
     }
 
     private LockSnapshot Describe(LoadRequest load)
@@ -77,7 +77,7 @@ public sealed partial class LockActor
         _recorder.BacklogsOf(_machine, now)?.AddTo(found, withWaiters) ?? found;
 
     /// <summary>Reads the store, even if it has just failed.</summary>
-    internal ValueTask<bool> InquireAsync(LoadRequest load) => RunAsync(
+    internal ValueTask<bool> ReadStoreAsync(LoadRequest load) => RunAsync(
         load,
         static (machine, call, it, now) => machine.Inquire(call, it, now),
         static (in answer, _) => answer.Kind == AnswerKind.Loaded,
@@ -107,7 +107,7 @@ public sealed partial class LockActor
         {
             var now = _table.Time.Monotonic();
             var (held, waited) = _machine.Ages(now);
-            waited = waited > TimeSpan.Zero ? _recorder.Plausible(waited, _machine, now) : waited;
+            waited = waited > TimeSpan.Zero ? _recorder.CapClaimedWait(waited, _machine, now) : waited;
             return (held, TimeMath.Later(waited, _recorder.BacklogsOf(_machine, now)?.LongestWait ?? TimeSpan.Zero));
         }
     }

@@ -8,7 +8,7 @@ internal sealed class AmbientContext
 {
     /// <summary>How many contexts without a transaction a flow remembers, so that a loop does not collect all.
     /// </summary>
-    private const int IdleLimit = 16;
+    private const int MaxIdleContexts = 16;
 
     private static readonly AsyncLocal<AmbientContext[]> NewestFirst = new();
 
@@ -31,7 +31,7 @@ internal sealed class AmbientContext
     {
         var entered = new AmbientContext();
         var kept = (NewestFirst.Value ?? [])
-            .Where(static (one, age) => age < IdleLimit || one.Fences?.OpenTransaction is not null);
+            .Where(static (one, age) => age < MaxIdleContexts || one.Fences?.OpenTransaction is not null);
         NewestFirst.Value = [entered, .. kept];
         return entered;
     }

@@ -15,7 +15,8 @@ namespace LockActors.EntityFrameworkCore;
 internal sealed class LifetimeFences(DbContext context, FenceTable table, LifetimeFence[] fences, bool isConcurrent)
     : IContextFences
 {
-    /// <summary>A task that its caller does not await may wait for that caller's transaction on purpose.</summary>
+    /// <summary>How long a context waits for its own flow's transaction before it logs a warning. A task that its
+    /// caller does not await may wait for that caller's transaction on purpose.</summary>
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(1);
 
     private FencedTransaction? _transaction;

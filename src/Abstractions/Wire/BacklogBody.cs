@@ -26,8 +26,8 @@ public sealed class BacklogBody
     /// </summary>
     public long? Failed { get; init; }
 
-    /// <summary>The total time that callers have waited for holders in other clients since the previous backlog, from 0
-    /// to 10,000,000,000. Default: 0.</summary>
+    /// <summary>The total time that callers have waited behind other clients since the previous backlog, from 0 to
+    /// 10,000,000,000. Default: 0.</summary>
     public long? WaitedForOthersMs { get; init; }
 
     internal static BacklogBody Of(BacklogReport report) => new()

@@ -42,8 +42,8 @@ public sealed class WaitCountItem
         return waits.Summarize();
     }
 
-    /// <summary>A lower bound of the total length of valid items. A client may have rounded each length up to twice its
-    /// value, plus a millisecond.</summary>
+    /// <summary>The least total wait, in ms, that these valid buckets can stand for. A client may have rounded each
+    /// length up to twice its value, plus a millisecond.</summary>
     /// <param name="skipped">How many of the longest waits to leave out.</param>
     internal static long LeastTotalMs(IReadOnlyList<WaitCountItem>? items, long skipped = 0)
     {

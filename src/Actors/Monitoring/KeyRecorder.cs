@@ -29,7 +29,7 @@ internal struct KeyRecorder
 
     /// <summary>Cuts a wait that a client claims to the time for which this actor has seen the lock held or awaited.
     /// A client's first report may come a little later than its first waiter.</summary>
-    public readonly TimeSpan Plausible(TimeSpan claimed, LockMachine machine, TimeSpan now)
+    public readonly TimeSpan CapClaimedWait(TimeSpan claimed, LockMachine machine, TimeSpan now)
     {
         var awaited = now - (_waits?.AwaitedSince(machine) ?? machine.At.Monotonic);
         var seen = TimeMath.Later(machine.Ages(now).Held, awaited) + BacklogReport.Lifetime;
@@ -45,7 +45,7 @@ internal struct KeyRecorder
         }
         else
         {
-            var longest = Plausible(report.LongestWait, machine, now.Monotonic);
+            var longest = CapClaimedWait(report.LongestWait, machine, now.Monotonic);
             _waits.Charge(machine, report with { LongestWait = longest }, now);
         }
     }

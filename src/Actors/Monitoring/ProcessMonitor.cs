@@ -198,7 +198,7 @@ public sealed class ProcessMonitor
         long? after, int max = MaxEventsAtOnce) => _events.Read(after, Math.Min(max, MaxEventsAtOnce));
 
     /// <summary>Whether a key without an actor has been in use lately.</summary>
-    internal bool Remembers(LockKey key) => _saved.Contains(key);
+    internal bool WasKeyInUse(LockKey key) => _saved.Contains(key);
 
     internal KeyHistory Begin(LockKey key) => _saved.Take(key) ?? new KeyHistory(_budget);
 

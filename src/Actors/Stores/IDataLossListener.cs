@@ -4,6 +4,7 @@ namespace LockActors.Actors;
 /// often while every handler has such a target, and none has anything to restore.</summary>
 internal interface IDataLossListener
 {
-    /// <summary>False if it is enough to learn of a data loss before the next grant.</summary>
+    /// <summary>Whether the listener has anything to write again after a data loss. False if it is enough to learn of a
+    /// data loss before the next grant.</summary>
     bool HasDataToRestore { get; }
 }

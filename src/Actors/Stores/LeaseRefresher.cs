@@ -4,7 +4,7 @@ namespace LockActors.Actors;
 /// so at its next call, but until then the dashboard and the metrics would show released locks as held.</summary>
 internal sealed class LeaseRefresher(ActorIndex index, TimeProvider time)
 {
-    /// <summary>Few enough loads at a time that renewals are not delayed.</summary>
+    /// <summary>How many actors load at a time. So few do not delay renewals.</summary>
     private const int BatchSize = 128;
 
     private int _currentRun;
@@ -27,7 +27,8 @@ internal sealed class LeaseRefresher(ActorIndex index, TimeProvider time)
             .Where(static actor => actor.Tally().Held);
         foreach (var batch in held.Chunk(BatchSize))
         {
-            await Task.WhenAll(batch.Select(static actor => actor.InquireAsync(new()).AsTask())).ConfigureAwait(false);
+            await Task.WhenAll(batch.Select(static actor => actor.ReadStoreAsync(new()).AsTask()))
+                .ConfigureAwait(false);
         }
     }
 }

@@ -19,7 +19,8 @@ internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, Ti
 
     private int _currentRun;
 
-    /// <summary>The actor of a free key counts too, because it repeats its last release.</summary>
+    /// <summary>Whether there is any actor. The actor of a free key counts too, because it repeats its last release.
+    /// </summary>
     public bool HasDataToRestore => index.Count > 0;
 
     /// <summary>Starts a run in the background, which supersedes any earlier one.</summary>

@@ -28,7 +28,8 @@ internal sealed class StandbyWriteGuard
         return _hasSeenLoss ? write(effect) : CheckAsync(standby, effect, write(effect with { MustExist = true }));
     }
 
-    /// <summary>A loss that shows only during the write makes its outcome unknown.</summary>
+    /// <summary>Checks the reply to a write against data losses. A loss that shows only during the write makes its
+    /// outcome unknown.</summary>
     private async ValueTask<StoreReply> CheckAsync(
         IActorActivation standby, StoreEffect effect, ValueTask<StoreReply> write)
     {

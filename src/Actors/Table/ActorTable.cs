@@ -10,8 +10,8 @@ namespace LockActors.Actors;
 /// creates, wakes, evicts and replaces actors, and keeps the state that must outlive them. Thread-safe.</summary>
 internal sealed class ActorTable : IDisposable
 {
-    /// <summary>Callers return from the standbys within this time after a silence.</summary>
-    private static readonly TimeSpan ReturnTime = TimeSpan.FromSeconds(2);
+    /// <summary>The time after a silence within which callers return from the standbys.</summary>
+    private static readonly TimeSpan CallersReturnWithin = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<LockKey, LockActor> _actors = new();
     private readonly Action<LockActor> _remove;
@@ -181,8 +181,8 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Reports that this silo has been found silent, so that standbys may have served its keys.</summary>
     public void OnSilenceEnded()
     {
-        _silentUntil = Time.Monotonic() + ReturnTime;
-        _refresher.StartAfter(ReturnTime);
+        _silentUntil = Time.Monotonic() + CallersReturnWithin;
+        _refresher.StartAfter(CallersReturnWithin);
     }
 
     /// <summary>Reports that another silo is silent or has crashed, so that this one may inherit its leases.</summary>

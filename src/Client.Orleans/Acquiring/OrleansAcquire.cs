@@ -112,8 +112,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>A request that was queued by its first call has yet to register the observer.</summary>
     protected override bool PollsAtOnce => !_listens;
 
-    /// <summary>A call without an answer may be granted at any time, even after a later call was turned away. The
-    /// write of a re-entry may have succeeded although it has failed.</summary>
+    /// <summary>Whether the request may have left a lease or a hold behind. A call without an answer may be granted at
+    /// any time, even after a later call was turned away. The write of a re-entry may have succeeded although it has
+    /// failed.</summary>
     protected override bool MayHaveLeftSomething => _wasEverUnanswered || Request.IsReentrant;
 
     protected override bool NamesItsHold => Request.IsReentrant && AlwaysConfirms(Request);
@@ -144,7 +145,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     }
 
     /// <summary>Receives a call that was repeated elsewhere, and may still be granted.</summary>
-    public void OnRepeated(Task<AcquireResult> late)
+    public void OnRetriedElsewhere(Task<AcquireResult> late)
     {
         LazyInitializer.EnsureInitialized(ref _repeated, () => new(_transport, Key)).Add(_call, late);
         UndoRepeatedCallsIfOver();
@@ -162,7 +163,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private static bool AlwaysConfirms(LockRequest request) =>
         !request.OutlivesCall && (request.IsInProcess || !request.NeedsConfirm || !request.Raises.IsNone);
 
-    /// <summary>A provisional grant of an upgrade is only an offer, which the next call takes.</summary>
+    /// <summary>Makes one attempt to upgrade a lock. A provisional grant of an upgrade is only an offer, which the next
+    /// call takes.</summary>
     private async ValueTask<AcquireReply> UpgradeAsync(AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         var reply = await AskAsync(times, cancellationToken).ConfigureAwait(false);
@@ -330,7 +332,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         }
     }
 
-    /// <summary>The cancellation may reach a standby before the grain runs the call.</summary>
+    /// <summary>Releases the grant that a call may still get after its cancellation. The cancellation may reach a
+    /// standby before the grain runs the call.</summary>
     private async Task ReturnCancelledGrantAsync(Task<AcquireResult> answer)
     {
         if (await answer.ConfigureAwait(false) is { Grant: { Confirmed: true } grant })
@@ -381,7 +384,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         string? cause;
         var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
         var answer = _transport.CallAsync(
-            asking with { AvoidsShedding = false, OnRepeated = static (it, late) => it.owner.OnRepeated(late) },
+            asking with
+            {
+                AvoidsShedding = false,
+                OnRetriedElsewhere = static (it, late) => it.owner.OnRetriedElsewhere(late),
+            },
             Key,
             cancellationToken,
             call.Wait > TimeSpan.Zero ? LongestCall : LongestTry);

@@ -57,8 +57,9 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
         }
     }
 
-    /// <summary>A call that overtakes the late one is answered as queued, and the late one gets the grant. A grain
-    /// whose standby is just returning the key can be unavailable, and its silo can pause again.</summary>
+    /// <summary>Resends a timed-out acquire, up to three times, to learn whether it was granted. A call that overtakes
+    /// the late one is answered as queued, and the late one gets the grant. A grain whose standby is just returning the
+    /// key can be unavailable, and its silo can pause again.</summary>
     private async Task<AcquireResult> AskAgainAsync(AcquireCall call)
     {
         ServedElsewhereEncoding.Mark(call.RequestId);

@@ -14,7 +14,7 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
     public LockCall<ILockGrain, OrleansRelease, ReleaseResult> Call =>
         new(static (grain, it) => it.SendAsync(grain), this)
         {
-            OnRepeated = static (it, late) => it._firstAttempt ??= late,
+            OnRetriedElsewhere = static (it, late) => it._firstAttempt ??= late,
         };
 
     /// <param name="result">The answer to the last attempt, or null if there is none.</param>

@@ -8,8 +8,9 @@ namespace LockActors.Client.Orleans;
 /// <param name="registrations">The application's services; empty if they are unknown.</param>
 internal sealed class HostedServices(IServiceProvider application, IEnumerable<ServiceDescriptor> registrations)
 {
-    /// <summary>Reads the host's own list, because resolving the services again would construct each transient one a
-    /// second time. That remains the only way for another implementation of the host.</summary>
+    /// <summary>Returns the services in the order of their start. It reads the host's own list, because resolving the
+    /// services again would construct each transient one a second time. That remains the only way for another
+    /// implementation of the host.</summary>
     public IEnumerable<IHostedService> InStartOrder()
     {
         var host = application.GetService<IHost>();
@@ -17,7 +18,7 @@ internal sealed class HostedServices(IServiceProvider application, IEnumerable<S
         return started?.GetValue(host) as IEnumerable<IHostedService> ?? application.GetServices<IHostedService>();
     }
 
-    /// <summary>Whether a service's class is registered as transient. No release has stopped such a service early, so
+    /// <summary>Whether a service's class is registered as transient. Such a service is never stopped early, because
     /// its application may rely on its place.</summary>
     public bool IsTransient(IHostedService service) => registrations.Any(one =>
         one is { Lifetime: ServiceLifetime.Transient, IsKeyedService: false }

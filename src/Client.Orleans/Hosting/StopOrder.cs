@@ -40,10 +40,12 @@ internal static class StopOrder
     }
 
     private static bool IsInfrastructure(Type service) =>
-        OrleansServices.IsPartOfOrleans(service) || Array.Exists(Infrastructure, prefix => IsFrom(service, prefix));
+        OrleansServices.IsPartOfOrleans(service)
+        || Array.Exists(Infrastructure, prefix => IsFromLibrary(service, prefix));
 
-    /// <summary>An application can use a library's namespace, so the assembly must be from the same vendor.</summary>
-    private static bool IsFrom(Type service, string prefix) =>
+    /// <summary>Whether a class belongs to a library. An application can use a library's namespace, so the assembly
+    /// must be from the same vendor.</summary>
+    private static bool IsFromLibrary(Type service, string prefix) =>
         service.FullName?.StartsWith(prefix, StringComparison.Ordinal) == true
         && service.Assembly.GetName().Name?.Split('.')[0] == prefix.Split('.')[0];
 }

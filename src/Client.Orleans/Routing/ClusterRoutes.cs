@@ -53,8 +53,9 @@ internal sealed class ClusterRoutes : IRoutes
         ? new RelayedRoute(References, EntryOf($"{Random.Shared.Next()}"), _relaying.Suspend)
         : new HintedRoute(References, _buckets);
 
-    /// <summary>A silo sends its replies through its own gateway, whichever one the call has passed. So a client pings
-    /// the gateways of its overdue calls, and each silo.</summary>
+    /// <summary>Creates the pings that a survey sends besides those of its routes. A silo sends its replies through its
+    /// own gateway, whichever one the call has passed. So a client pings the gateways of its overdue calls, and each
+    /// silo.</summary>
     public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue)
     {
         if (_self is not null || !Relay)
@@ -75,7 +76,8 @@ internal sealed class ClusterRoutes : IRoutes
     private async Task PingAsync(SiloAddress silo) =>
         await References.ServiceOn<ISiloStandbyGrain>(silo).PingAsync(wasSilent: false).ConfigureAwait(false);
 
-    /// <summary>A client learns of further silos up to a minute late, so one is enough.</summary>
+    /// <summary>Finds the kinds of route that a cluster supports. A client learns of further silos up to a minute late,
+    /// so one silo is enough.</summary>
     private Support SupportOf(ClusterManifest manifest)
     {
         var cluster = ClusterFeatures.Of(manifest);

@@ -19,7 +19,7 @@ internal sealed class ColdStart(TimeProvider time, Func<ColdStart.Usage> readUsa
     private TimeSpan _interval = Interval;
     private (TimeSpan At, Usage Usage, bool WasStarved) _last = (time.Monotonic(), readUsage(), false);
 
-    /// <summary>Begins when it is first read.</summary>
+    /// <summary>The cold start of this process, timed from the first access.</summary>
     public static ColdStart OfProcess => field ??= new(
         TimeProvider.System, static () => new(JitInfo.GetCompilationTime(), Environment.CpuUsage.TotalTime));
 

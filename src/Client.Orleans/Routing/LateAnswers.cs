@@ -6,7 +6,8 @@ namespace LockActors.Client.Orleans;
 /// answers old calls, and a detour would only add to its load.</summary>
 internal sealed class LateAnswers(TimeProvider time)
 {
-    /// <summary>A silo that hangs beside a busy one must still be avoided while its callers wait.</summary>
+    /// <summary>The longest time for which a detour is suspended. A silo that hangs beside a busy one must still be
+    /// avoided while its callers wait.</summary>
     public static readonly TimeSpan LongestDoubt = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan Silence = SilenceProbe.Steps * SilenceProbe.Step;

@@ -15,7 +15,7 @@ internal readonly record struct LockCall<TGrain, TState, T>(Func<TGrain, TState,
     public bool AvoidsShedding { get; init; } = true;
 
     /// <summary>Gets the late answer of each call that was repeated.</summary>
-    public Action<TState, Task<T>>? OnRepeated { get; init; }
+    public Action<TState, Task<T>>? OnRetriedElsewhere { get; init; }
 
     public Task<T> SendAsync(Detour detour, LockKey key, CallingGrain caller)
     {

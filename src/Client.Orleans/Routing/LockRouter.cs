@@ -14,7 +14,8 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Through how many other gateways a call is repeated after one has shed it.</summary>
     private const int MostShedRepeats = 3;
 
-    /// <summary>A silo that is cut off from the store is found within a few surveys.</summary>
+    /// <summary>How many surveys a release that failed waits for. A silo that is cut off from the store is found within
+    /// a few surveys.</summary>
     private const int MostSurveysForRelease = 10;
 
     /// <summary>An older call is not repeated, because its caller has retried or given up.</summary>
@@ -51,7 +52,8 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
     /// <summary>The detour that a call takes now. Only a backlog is worth suspending it for, because that divides a
     /// lock's waiters between its grain and its standby, which can change their order.</summary>
-    private Detour? Way => _detour is var detour && detour is { HasBacklog: true } ? UnlessInDoubt(detour) : detour;
+    private Detour? CurrentDetour =>
+        _detour is var detour && detour is { HasBacklog: true } ? UnlessInDoubt(detour) : detour;
 
     private IGrainContextAccessor? Contexts { get; init; }
 
@@ -69,7 +71,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 : it.call.SendAsync(detour, it.key, it.caller),
             (grain, key, call, caller: new CallingGrain(Contexts?.GrainContext)),
             new(call.MayRunTwice, call.AvoidsShedding, grain),
-            static (it, late) => it.call.OnRepeated?.Invoke(it.call.State, late));
+            static (it, late) => it.call.OnRetriedElsewhere?.Invoke(it.call.State, late));
 
     /// <summary>Sends a batch of renewals to the silo of its locks, or to their standbys.</summary>
     /// <param name="grain">The renewal grain that forwards them otherwise.</param>
@@ -84,7 +86,10 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Makes a call that may run twice.</summary>
     /// <param name="send">Sends the call on a detour, or without one to its grain.</param>
     public ValueTask<T> CallAsync<T>(Func<Detour?, Task<T>> send) => CallAsync(
-        static (detour, send) => send(detour), send, new(MayRunTwice: true, AvoidsShedding: true), onRepeated: null);
+        static (detour, send) => send(detour),
+        send,
+        new(MayRunTwice: true, AvoidsShedding: true),
+        onRetriedElsewhere: null);
 
     /// <summary>Requests a survey, which all callers share.</summary>
     /// <returns>A task that completes when the next one has ended. It never fails.</returns>
@@ -118,12 +123,13 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private static bool IsAnswered(Task call) =>
         call.IsCompleted && !(call.Exception?.InnerException is { } error && GrainCallErrors.IsSilence(error));
 
-    /// <summary>Separate methods, so that only a call that is followed allocates closures.</summary>
+    /// <summary>Binds a call to its state. It is a separate method, so that only a call that is followed allocates
+    /// closures.</summary>
     private static Func<Detour?, Task<T>> Bind<TState, T>(Func<Detour?, TState, Task<T>> send, TState state) =>
         detour => send(detour, state);
 
-    private static Action<Task<T>> Bind<TState, T>(Action<TState, Task<T>>? onRepeated, TState state) =>
-        late => onRepeated?.Invoke(state, late);
+    private static Action<Task<T>> Bind<TState, T>(Action<TState, Task<T>>? onRetriedElsewhere, TState state) =>
+        late => onRetriedElsewhere?.Invoke(state, late);
 
     /// <summary>Whether a silo has answered that it does not reach the store, or the silo of a lock in a batch.
     /// </summary>
@@ -136,18 +142,20 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         _ => false,
     };
 
-    /// <summary>Makes a call. Only one that is overdue or has failed leaves this method.</summary>
-    /// <param name="onRepeated">Gets each call that was repeated, and that a paused silo may still run.</param>
+    /// <summary>Makes a call, and resends it if the route changes before it is answered. A call that is answered in
+    /// time is not followed any further.</summary>
+    /// <param name="onRetriedElsewhere">Gets each call that was repeated, and that a paused silo may still run.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<T> CallAsync<TState, T>(
-        Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRepeated)
+        Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRetriedElsewhere)
     {
-        var way = Way;
+        var way = CurrentDetour;
         var call = send(way, state);
         await UntilOverdueAsync(call);
         var result = call.IsCompletedSuccessfully
             ? await call.ConfigureAwait(false)
-            : await FollowAsync(call, way, Bind(send, state), policy, Bind(onRepeated, state)).ConfigureAwait(false);
+            : await FollowAsync(call, way, Bind(send, state), policy, Bind(onRetriedElsewhere, state))
+                .ConfigureAwait(false);
         if (ShowsOutage(result))
         {
             _ = result is ReleaseResult && policy.MayRunTwice
@@ -167,7 +175,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Repeats a call whenever the way changes while it is unanswered, and after a gateway has shed it.
     /// </summary>
     private async Task<T> FollowAsync<T>(
-        Task<T> call, Detour? way, Func<Detour?, Task<T>> send, Policy policy, Action<Task<T>> onRepeated)
+        Task<T> call, Detour? way, Func<Detour?, Task<T>> send, Policy policy, Action<Task<T>> onRetriedElsewhere)
     {
         TimeSpan? sent = way is null && !call.IsCompleted ? time.Monotonic() - LockRequest.OverdueAfter : null;
         for (var sheds = 0; ;)
@@ -189,9 +197,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 }
 
                 await Task.WhenAny(turn.Begins, call).ConfigureAwait(false);
-                if (!IsAnswered(call) && Way is { } other)
+                if (!IsAnswered(call) && CurrentDetour is { } other)
                 {
-                    onRepeated(call.Observed());
+                    onRetriedElsewhere(call.Observed());
                     call = send(way = other);
                     sent = null;
                     await UntilOverdueAsync(call);
@@ -247,7 +255,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
         return !IsAnswered(call) && HasOtherWay() && time.Monotonic() < until;
 
-        bool HasOtherWay() => Way is { } detour && detour != used;
+        bool HasOtherWay() => CurrentDetour is { } detour && detour != used;
     }
 
     private async Task KeepSurveyingAsync()

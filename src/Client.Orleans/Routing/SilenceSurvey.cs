@@ -16,12 +16,12 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     private const int FirstRoutes = 3;
 
     /// <summary>How many overdue calls get a ping through their own gateway in one survey.</summary>
-    private const int MostOverdue = 4;
+    private const int MostOverduePings = 4;
 
     public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>A survey that takes longer changes nothing, because its route may have fallen silent. It
-    /// exceeds the longest time that a silent target is given.</summary>
+    /// <summary>The timeout of one survey. A survey that takes longer changes nothing, because its route may have
+    /// fallen silent. It exceeds the longest time that a silent target is given.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.4);
 
     /// <summary>Applies after a timeout, so that an overloaded cluster completes a survey too.</summary>
@@ -71,7 +71,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// <summary>Lets the next survey also ping the gateway of a grain whose call is overdue.</summary>
     public void Suspect(IAddressable grain)
     {
-        if (_overdue.Count < MostOverdue && !_overdue.Contains(grain))
+        if (_overdue.Count < MostOverduePings && !_overdue.Contains(grain))
         {
             _overdue.Enqueue(grain);
         }

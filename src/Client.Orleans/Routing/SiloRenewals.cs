@@ -6,13 +6,14 @@ namespace LockActors.Client.Orleans;
 /// silo forwards the renewals of grains that have migrated.</summary>
 internal sealed class SiloRenewals(StandbyReferences references, TimeProvider time)
 {
-    /// <summary>Suspended after a call filter has rejected such a batch.</summary>
-    private readonly SuspendableFeature _direct = new(time);
+    /// <summary>The sending of batches straight to a silo, which is suspended after a call filter has rejected such a
+    /// batch.</summary>
+    private readonly SuspendableFeature _directBatches = new(time);
 
     /// <inheritdoc cref="LockRouter.RenewManyAsync"/>
     public async Task<RenewResult[]> SendAsync(ILockRenewalGrain grain, RenewCall[] calls, SiloAddress? silo)
     {
-        if (silo is null || !_direct.IsAvailable)
+        if (silo is null || !_directBatches.IsAvailable)
         {
             return await grain.RenewManyAsync(calls).ConfigureAwait(false);
         }
@@ -26,7 +27,7 @@ internal sealed class SiloRenewals(StandbyReferences references, TimeProvider ti
         }
         catch (Exception error) when (!GrainCallErrors.IsOutage(error))
         {
-            _direct.Suspend();
+            _directBatches.Suspend();
             throw;
         }
     }

@@ -15,7 +15,8 @@ internal sealed class HttpSummarySender(HttpSender calls, HttpLockOptions option
     private List<Queued> _queued = [];
     private bool _isSending;
 
-    /// <summary>The application's own handler may add data to each request that depends on its key.</summary>
+    /// <summary>Whether reports may share a request. The application's own handler may add data to each request that
+    /// depends on its key.</summary>
     private bool MayBatch => options.CreateHandler is null && _server.TakesBatches;
 
     /// <inheritdoc cref="WaitReport.Sender"/>

@@ -9,7 +9,7 @@ internal sealed class ClientRuntime : IDisposable
 {
     private readonly CancellationTokenSource _closing = new();
 
-    /// <summary>For a lock service in this process, which has no reporter.</summary>
+    /// <summary>This client's own reporter, for a lock service in this process, which has none.</summary>
     private readonly WaitReporter? _ownReporter;
 
     public ClientRuntime(

@@ -21,6 +21,7 @@ internal sealed record LeaseEnding([property: Id(0)] string Key)
     [Id(5)]
     public string? Reason { get; init; }
 
-    /// <summary>Without its hold, a second release would end another hold of a re-entered lock.</summary>
+    /// <summary>Whether sending it twice is harmless. Without its hold, a second release would end another hold of a
+    /// re-entered lock.</summary>
     public bool MayRunTwice => RequestId is not null || RevokedToken is not null;
 }

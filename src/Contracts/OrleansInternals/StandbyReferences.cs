@@ -38,10 +38,12 @@ internal sealed class StandbyReferences
         }
     }
 
-    /// <summary>False if the application's filters would see the ids of standbys. It must then call none.</summary>
+    /// <summary>Whether this process may call standbys. It may not if the application's filters would see their ids.
+    /// </summary>
     public bool CanCallStandbys => _filters is [] || CanRelay;
 
-    /// <summary>False if the reference runtime of this process takes no filters.</summary>
+    /// <summary>Whether this process can have its calls relayed. It cannot if its reference runtime takes no filters.
+    /// </summary>
     public bool CanRelay => _unfiltered is not null;
 
     /// <summary>Returns a grain on a silo. Use it in an async method, because it sets the placement hint.</summary>

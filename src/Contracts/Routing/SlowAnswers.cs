@@ -5,7 +5,8 @@ internal sealed class SlowAnswers(TimeProvider time)
 {
     public static readonly TimeSpan Memory = TimeSpan.FromSeconds(20);
 
-    /// <summary>A silo that hangs after repeated pauses must still be found while its callers wait.</summary>
+    /// <summary>The upper limit of <see cref="Allowance"/>. A silo that hangs after repeated pauses must still be found
+    /// while its callers wait.</summary>
     public static readonly TimeSpan LongestAllowance = TimeSpan.FromMilliseconds(1200);
 
     private readonly Lock _gate = new();

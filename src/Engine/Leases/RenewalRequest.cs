@@ -17,10 +17,12 @@ internal readonly record struct RenewalRequest(
     /// <summary>The validity that the write gives to a shared holder.</summary>
     public TimeSpan Validity => Joining?.FirstValidity ?? Earlier(Ttl, ConfirmWindow ?? Never);
 
-    /// <summary>Null unless the call must not give a shared holder more time than a provisional grant has.</summary>
+    /// <summary>The most time that the call may give a shared holder whose grant is provisional; null for any other
+    /// call.</summary>
     public TimeSpan? ConfirmWindow { get; init; }
 
-    /// <summary>Null unless the call confirms a grant. Its TTL is then the one that was granted.</summary>
+    /// <summary>The grant that the call confirms, or null. The TTL of a confirmation is the one that was granted.
+    /// </summary>
     public Confirmation? Confirmation { get; init; }
 
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>

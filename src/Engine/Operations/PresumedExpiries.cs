@@ -6,7 +6,8 @@ internal sealed class PresumedExpiries
 {
     private readonly List<Fact> _ends = [];
 
-    /// <summary>A later grant shows nothing, because a holder may have renewed and released meanwhile.</summary>
+    /// <summary>Until when a grant confirms the expiries. A later grant shows nothing, because a holder may have
+    /// renewed and released meanwhile.</summary>
     private TimeSpan _confirmableUntil;
 
     public void Add(in Fact end, TimeSpan leaseDeadline, TimeSpan now)

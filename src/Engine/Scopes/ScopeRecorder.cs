@@ -28,7 +28,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     private readonly List<RequestId> _unwritten = [];
 
     /// <summary>The hold that the lease was granted with as confirmed, although it may be withdrawn here.</summary>
-    private RequestId _first;
+    private RequestId _grantedHold;
 
     private int _endedInWrite;
     private int _unwrittenInWrite;
@@ -64,7 +64,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     /// <summary>Creates the recorder of a lease that was granted here.</summary>
     public static ScopeRecorder OfGrant(in StoreEffect grant, bool hasJournal) =>
-        new(grant.Lease) { IsGranter = true, HasJournal = hasJournal, _first = grant.Request };
+        new(grant.Lease) { IsGranter = true, HasJournal = hasJournal, _grantedHold = grant.Request };
 
     public bool HasEnded(RequestId request) => _ended.Contains(request);
 
@@ -73,7 +73,8 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>The holds that a write may drop from a journal, or null without one. See
     /// <see cref="StoreEffect.KnownHolds"/>.</summary>
     public RequestId[]? KnownHolds(Holder? holder) => HasJournal
-        ? [.. (holder?.Requests ?? []).Concat(_ended).Append(_first).Where(static each => !each.IsNone).Distinct()]
+        ? [.. (holder?.Requests ?? []).Concat(_ended).Append(_grantedHold)
+            .Where(static each => !each.IsNone).Distinct()]
         : null;
 
     public void OnReentered(RequestId request)
@@ -214,7 +215,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     private void Reset()
     {
         _unwritten.Clear();
-        _first = default;
+        _grantedHold = default;
         _endedInWrite = 0;
         _unwrittenInWrite = 0;
         ReleasedIn = 0;

@@ -33,7 +33,7 @@ internal sealed class KeyQuery(EntityEntry[][] groups)
         select new KeyQuery([chunk]);
 
     /// <summary>Divides this query into queries that match no other rows.</summary>
-    public List<KeyQuery> ToExactQueries() =>
+    public List<KeyQuery> SplitToMatchOnlyOwnRows() =>
         [.. GroupByAllButOneColumn(Entries).Chunk(GroupsPerQuery).Select(static some => new KeyQuery(some))];
 
     /// <summary>The number of matching rows as a single result, or no result if none matches.</summary>

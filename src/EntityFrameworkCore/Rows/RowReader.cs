@@ -38,7 +38,7 @@ internal static class RowReader
     /// has no round trips to save.</summary>
     private static async Task<List<KeyQuery>> DivideAsync(KeyQuery query, RowQueries queries)
     {
-        var exact = query.ToExactQueries();
+        var exact = query.SplitToMatchOnlyOwnRows();
         if (exact.Count <= 2 || queries.Context.Database.ProviderName == ProviderNames.Sqlite)
         {
             return exact;

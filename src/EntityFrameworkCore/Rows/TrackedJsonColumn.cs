@@ -42,7 +42,7 @@ internal sealed class TrackedJsonColumn(EntityEntry owner, INavigation column, L
         var found = ObjectsIn(column, row.ValueOf(column)).Where(one => IsWithin(one.Type, rewritten));
         foreach (var (type, stored) in found)
         {
-            var index = known.FindIndex(part => part.Metadata == type && HadValuesOf(part, stored));
+            var index = known.FindIndex(part => part.Metadata == type && OriginalValuesMatch(part, stored));
             if (index < 0)
             {
                 return false;
@@ -64,7 +64,7 @@ internal sealed class TrackedJsonColumn(EntityEntry owner, INavigation column, L
 
     private static bool IsWithin(IEntityType type, IEntityType outer) => type == outer || type.IsInOwnershipPath(outer);
 
-    private static bool HadValuesOf(EntityEntry part, object stored) => RowValues.DifferencesFromOriginal(
+    private static bool OriginalValuesMatch(EntityEntry part, object stored) => RowValues.DifferencesFromOriginal(
         part,
         member => member.IsShadowProperty()
             ? part.OriginalValues[member.Name]

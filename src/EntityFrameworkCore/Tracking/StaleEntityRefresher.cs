@@ -48,7 +48,7 @@ internal sealed class StaleEntityRefresher(
         var owners = rows.Where(static row => !row.IsDeleted).Select(static row => row.Entry)
             .Where(static entry => !entry.Metadata.IsOwned() && entry.Metadata.Owned().Any())
             .Where(static entry => entry.State != EntityState.Deleted);
-        foreach (var query in KeyQuery.For(owners).SelectMany(static one => one.ToExactQueries()))
+        foreach (var query in KeyQuery.For(owners).SelectMany(static one => one.SplitToMatchOnlyOwnRows()))
         {
             await queries.ListAsync(query.Entities()).ConfigureAwait(false);
         }
@@ -59,7 +59,8 @@ internal sealed class StaleEntityRefresher(
         }
     }
 
-    /// <summary>Records which entities have changed, for the check of unsaved links. The reload hides that.</summary>
+    /// <summary>Records which linked entities another holder changed, before the reload overwrites the evidence.
+    /// </summary>
     private async Task RecordChangedLinkEndsAsync(List<CurrentDatabaseRow> rows, RowQueries queries)
     {
         if (changes.Unsaved.Concat(changes.UndetectedLinks).Any(one => tracker.HistoryOf(one).LinkedUnder.Count > 0))

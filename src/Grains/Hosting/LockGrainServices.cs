@@ -103,7 +103,8 @@ internal sealed class LockGrainServices : IDisposable
 
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
-    /// <summary>False if the silo has resumed after it was declared dead, and is about to exit.</summary>
+    /// <summary>Whether this silo is still a member of the cluster. False if it has resumed after it was declared dead,
+    /// and is about to exit.</summary>
     public Task<bool> IsMemberAsync() => _pauses?.MayGrantAsync() ?? Task.FromResult(true);
 
     /// <summary>Reads the findings about the lease store, the other silos and the membership table.</summary>

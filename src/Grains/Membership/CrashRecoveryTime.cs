@@ -14,8 +14,8 @@ internal sealed class CrashRecoveryTime(IServiceProvider services)
 
     public TimeSpan Detection => ProbeTimeout * _probes.NumMissedProbesLimit;
 
-    /// <summary>For how long the grain directory then blocks the silo's keys. Only the distributed directory does,
-    /// and it subtracts the longest time that the probes can have taken.</summary>
+    /// <summary>How long the distributed directory blocks a dead silo's keys; zero with other directories. It subtracts
+    /// the longest time that the probes can have taken.</summary>
     public TimeSpan RangeLease => OrleansProviders.HasDistributedDirectory(services)
         ? TimeSpan.FromSeconds(Math.Max(
             0,

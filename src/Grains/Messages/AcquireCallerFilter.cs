@@ -25,7 +25,7 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
             return context.Invoke();
         }
 
-        var relayedSource = StandInFilter.RelayedSourceOf(context);
+        var relayedSource = StandbyCallFilter.RelayedSourceOf(context);
         if (context is { Grain: LockGrainBase, MethodName: nameof(ILockGrain.AcquireAsync) }
             && context.Request.GetArgument(0) is AcquireCall call)
         {
@@ -41,7 +41,7 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
         }
 
         return context.Grain is IStandIn || relayedSource is not null
-            ? context.TargetContext.ActivationServices.GetRequiredService<StandInFilter>()
+            ? context.TargetContext.ActivationServices.GetRequiredService<StandbyCallFilter>()
                 .InvokeAsync(context, relayedSource)
             : context.Invoke();
     }

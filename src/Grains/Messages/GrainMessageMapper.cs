@@ -10,7 +10,8 @@ internal static class GrainMessageMapper
     /// <summary>The longest long poll. Grain calls time out after 30 s by default.</summary>
     private static readonly TimeSpan MaxLongPoll = TimeSpan.FromSeconds(20);
 
-    /// <summary>The caller of a later call may have given up its upgrade at a standby.</summary>
+    /// <summary>How long the offer of an upgrade can be taken. The caller of a later call may have given up its upgrade
+    /// at a standby.</summary>
     private static readonly TimeSpan OfferLifetime = TimeSpan.FromSeconds(1);
 
     /// <summary>Converts the waiting calls of a migrated grain, each with the time that it has waited.</summary>
@@ -141,7 +142,8 @@ internal static class GrainMessageMapper
         OfferedAt = grant.Confirmed ? 0 : time.UnixMicroseconds(),
     };
 
-    /// <summary>A call from the future counts too, because the caller's clock could hide a delay.</summary>
+    /// <summary>Whether a call has taken too long to arrive. A call from the future counts too, because the caller's
+    /// clock could hide a delay.</summary>
     private static bool IsOverdue(AcquireCall call, long now) =>
         Math.Abs((double)now - call.AskedAt - call.WaitedFor.TotalMicroseconds)
             > LockRequest.OverdueAfter.TotalMicroseconds;

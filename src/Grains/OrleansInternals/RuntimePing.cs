@@ -10,11 +10,12 @@ internal class RuntimePing(IServiceProvider services)
 {
     private static readonly GrainType SiloControl = SystemTargetGrainId.CreateGrainType("silo-control");
 
-    /// <summary>Its method <c>Ping</c> would log each call.</summary>
+    /// <summary>The method of the silo control that serves as a ping. Its method <c>Ping</c> would log each call.
+    /// </summary>
     private static readonly MethodInfo? Method = Type.GetType("Orleans.ISiloControl, Orleans.Core")
         ?.GetMethod("GetActivationCount", [typeof(CancellationToken)]);
 
-    /// <summary>False if this version of Orleans has no such method. Every silo then counts as answering.</summary>
+    /// <summary>Whether this version of Orleans has that method. If not, every silo counts as answering.</summary>
     public static bool IsSupported => Method is not null;
 
     public virtual Task SendAsync(SiloAddress silo)

@@ -4,13 +4,14 @@ using Orleans.Serialization.Invocation;
 namespace LockActors.Grains;
 
 /// <summary>Makes the calls of processes that are on a detour, and passes on those for other silos.</summary>
-internal sealed class CallRelay(ILocalSiloDetails silo, StandbyReferences references, StandInFilter filter)
+internal sealed class CallRelay(ILocalSiloDetails silo, StandbyReferences references, StandbyCallFilter filter)
 {
-    /// <summary>False if the application's filters would not see the original caller.</summary>
+    /// <summary>Whether this silo can relay calls. False if the application's filters would not see the original
+    /// caller.</summary>
     public bool IsSupported => references.CanRelay && filter.IsFirst;
 
-    /// <summary>Call it on the scheduler of the silo's standby service, which makes that the source of the call.
-    /// </summary>
+    /// <summary>Makes a call, or passes it on to its silo. Call it on the scheduler of the silo's standby service,
+    /// which makes that the source of the call.</summary>
     public async Task<object?> RelayAsync(RelayedCall call)
     {
         if (call.Request is not IInvokable request || !IsRelayable(call.Target.Type, request.GetInterfaceType()))

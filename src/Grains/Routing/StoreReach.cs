@@ -3,9 +3,9 @@ namespace LockActors.Grains;
 /// <summary>Tells other silos whether this one reaches its lease store.</summary>
 internal sealed class StoreReach(LockGrainServices silo)
 {
-    /// <summary>A read that takes longer counts as failed, so a store that is slow for all silos cuts none off.
-    /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
+    /// <summary>The timeout of a read. A read that takes longer counts as failed, so a store that is slow for all silos
+    /// cuts none off.</summary>
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(400);
 
     private readonly Lock _gate = new();
     private Task<bool>? _read;
@@ -26,7 +26,7 @@ internal sealed class StoreReach(LockGrainServices silo)
                 : BackgroundWork.Detach(() => Task.Run(ReadAsync)).Observed();
         }
 
-        await ((Task)read).WaitAsync(Patience, TimeProvider.System)
+        await ((Task)read).WaitAsync(ReadTimeout, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return read.IsCompletedSuccessfully && await read.ConfigureAwait(false);
     }

@@ -4,7 +4,8 @@ namespace LockActors.Grains;
 /// wait, and reads the store only after one of the silo's store calls has failed.</summary>
 internal sealed class StoreReachProbe(SiloAddress silo, IPeerPings peers, TimeProvider time)
 {
-    /// <summary>After a longer time without surveys, the last result says nothing about the present.</summary>
+    /// <summary>How long a result counts. After a longer time without surveys, the last result says nothing about the
+    /// present.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromSeconds(5);
 
     private Task _check = Task.CompletedTask;
@@ -28,8 +29,8 @@ internal sealed class StoreReachProbe(SiloAddress silo, IPeerPings peers, TimePr
         return _isCutOff && !_isOutdated;
     }
 
-    /// <summary>The silo must fail before and after another one succeeds, or the store may just have returned. A
-    /// call without an answer changes nothing.</summary>
+    /// <summary>Compares whether the silo and another one reach the store. The silo must fail before and after another
+    /// one succeeds, or the store may just have returned. A call without an answer changes nothing.</summary>
     private async Task CheckAsync(SiloAddress witness)
     {
         var isCutOff = !await peers.ReachesStoreAsync(silo, mustRead: false).ConfigureAwait(false)

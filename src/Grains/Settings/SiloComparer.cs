@@ -27,7 +27,8 @@ internal sealed class SiloComparer(
     /// <summary>Keeps a silo that hangs from delaying the probes of the other silos.</summary>
     private static readonly TimeSpan FindTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>A filter may reject calls only while its silo starts.</summary>
+    /// <summary>The pauses before a rejected comparison is repeated. A filter may reject calls only while its silo
+    /// starts.</summary>
     private static readonly TimeSpan[] PausesAfterRejection =
         [TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30), TimeSpan.FromMinutes(5)];
 
@@ -129,7 +130,8 @@ internal sealed class SiloComparer(
         }
     }
 
-    /// <summary>Standbys need only the store to be the same, and call filters do not see its comparison.</summary>
+    /// <summary>Compares only the store with that of another silo. Standbys need only the store to be the same, and
+    /// call filters do not see its comparison.</summary>
     private async Task CompareStoreAloneAsync(SiloAddress other, CancellationToken cancellationToken)
     {
         if (!HasRouter(other) || SharesStoreWith(other))

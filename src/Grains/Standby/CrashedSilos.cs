@@ -45,8 +45,8 @@ internal sealed class CrashedSilos(IServiceProvider services)
         _silo?.Table.OnSiloFailed();
     }
 
-    /// <summary>A silo that was joining or shutting down has crashed unless it has declared itself dead, which only its
-    /// row in the membership table shows.</summary>
+    /// <summary>Counts a silo as crashed if other silos have declared it dead. A silo that was joining or shutting down
+    /// has crashed unless it has declared itself dead, which only its row in the membership table shows.</summary>
     private async Task BlockIfDeclaredDeadAsync(SiloAddress silo)
     {
         var rows = await services.GetRequiredService<IMembershipTable>().ReadRowAsync(silo).ConfigureAwait(false);

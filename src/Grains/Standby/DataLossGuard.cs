@@ -21,7 +21,7 @@ internal sealed class DataLossGuard(IServiceProvider services)
 
     public bool MayLackLeases => Volatile.Read(ref _settledLosses) != Volatile.Read(ref _losses);
 
-    /// <summary>A standby asks again after each write, which has detected any earlier loss.</summary>
+    /// <summary>Always false. A standby asks again after each write, which has detected any earlier loss.</summary>
     public bool HasDataToRestore => false;
 
     public void Participate(ISiloLifecycle lifecycle) =>

@@ -3,19 +3,20 @@ namespace LockActors.Grains;
 /// <summary>Chooses the responsive silo that serves a key: one that has its actor, or else its standby.</summary>
 internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, StandbyActors actors)
 {
-    /// <summary>A silo may just have fallen silent, with its part of the grain directory.</summary>
+    /// <summary>How long the activation of grains is awaited. A silo may just have fallen silent, with its part of the
+    /// grain directory.</summary>
     private static readonly TimeSpan ActivationTimeout = TimeSpan.FromMilliseconds(400);
 
     public async Task<SiloAddress[]> LocateAsync(string[] keys)
     {
-        var places = await RankAsync(keys).ConfigureAwait(false);
+        var places = await ChooseSilosAsync(keys).ConfigureAwait(false);
         if (!peers.IsAnyFailing && places.Where(static place => place.Rank == 0).ToList() is [_, ..] inactive)
         {
             // At most the caller's gateway is silent. A standby would split the queue of a grain that is migrating.
             await Task.WhenAll(inactive.Select(place => ActivateAsync(place.Key))).Observed()
                 .WaitAsync(ActivationTimeout, TimeProvider.System)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            places = await RankAsync(keys).ConfigureAwait(false);
+            places = await ChooseSilosAsync(keys).ConfigureAwait(false);
         }
 
         return Array.ConvertAll(places, static place => place.Silo);
@@ -23,7 +24,8 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
 
     private async Task ActivateAsync(string key) => await silo.Locks.Of(key).DescribeAsync().ConfigureAwait(false);
 
-    private async Task<Place[]> RankAsync(string[] keys)
+    /// <summary>Chooses for each key the responsive silo whose actor has the highest rank.</summary>
+    private async Task<Place[]> ChooseSilosAsync(string[] keys)
     {
         var silos = peers.Responsive;
         var ranks = await Task.WhenAll(silos.Select(other => other.Equals(peers.Self)

@@ -69,7 +69,8 @@ internal sealed class StandbyActors(
 
     public void Dispose() => _stopping.Cancel();
 
-    /// <summary>A holder whose confirmation changes nothing for it; none if there is no such holder.</summary>
+    /// <summary>An already confirmed holder, whose lease the grain can claim without side effects; none if there is no
+    /// such holder.</summary>
     private static LeaseId ConfirmedHolderOf(LeftKey? left) => left switch
     {
         { Lease.Lease.IsOfGroup: false, ConfirmWithin: null } => left.Lease.Lease,

@@ -10,7 +10,7 @@ internal sealed class StandbyAdmission(
     PeerSilos peers,
     DataLossGuard dataLoss,
     StoreMismatches mismatches,
-    StandInFilter filter,
+    StandbyCallFilter filter,
     StandbyReferences references)
 {
     private readonly bool _isEnabled = StandbyOptions.AreEnabled(services);

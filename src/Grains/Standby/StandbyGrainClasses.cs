@@ -29,7 +29,7 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
         services.AddSingleton<CallRelay>();
         services.AddSingleton<StoreReach>();
         services.AddSingleton<StandbyReferences>();
-        services.AddSingleton<StandInFilter>();
+        services.AddSingleton<StandbyCallFilter>();
         AddParticipant<DataLossGuard>(services);
         AddParticipant<CrashedSilos>(services);
         AddParticipant<StandbyReport>(services);

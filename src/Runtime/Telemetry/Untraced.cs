@@ -6,7 +6,7 @@ namespace LockActors;
 /// </summary>
 internal static class Untraced
 {
-    /// <summary>The polls of a request that has waited for longer have no spans.</summary>
+    /// <summary>The wait after which the polls of a request have no spans.</summary>
     public static readonly TimeSpan After = TimeSpan.FromSeconds(2);
 
     private const string Name = "lockactors.untraced";

@@ -138,7 +138,7 @@ internal sealed partial class LockApi
         : new BatchReply
         {
             Status = StatusOf(reply.Outcome),
-            Acquire = AcquireAnswer.Of(reply, request, ServiceTime),
+            Acquire = AcquireAnswer.Of(reply, request, ServiceNow),
         };
 
     private static int StatusOf(LockOutcome outcome) => outcome switch

@@ -150,7 +150,7 @@ internal sealed partial class LockApi
             RenewOutcome.Lost => StatusCodes.Status410Gone,
             _ => StatusCodes.Status503ServiceUnavailable,
         };
-        var answer = RenewAnswer.Of(reply.For(Admission.CallerOf(context)), ServiceTime);
+        var answer = RenewAnswer.Of(reply.For(Admission.CallerOf(context)), ServiceNow);
         await context.Response.WriteAsync(status, answer, WireJson.Default.RenewAnswer).ConfigureAwait(false);
     }
 }

@@ -48,7 +48,7 @@ internal sealed partial class LockApi
             index => RenewOneAsync(caller, renewals[index], body.Renewals![index].TtlMs is not null),
             AdmissionTimeout,
             RenewTimeout).ConfigureAwait(false);
-        var now = ServiceTime;
+        var now = ServiceNow;
         var answer = new RenewManyAnswer
         {
             Replies = [.. replies.Select(reply => RenewAnswer.Of(reply.For(caller), now))],

@@ -31,7 +31,7 @@ internal sealed partial class LockApi(
     private readonly CancellationToken _stopping = lifetime?.ApplicationStopping ?? CancellationToken.None;
 
     /// <summary>The time on the clock from which the lock service's replies count.</summary>
-    private TimeSpan ServiceTime => (_serviceClock ?? time).Monotonic();
+    private TimeSpan ServiceNow => (_serviceClock ?? time).Monotonic();
 
     /// <summary>Returns the request id to use with the lock service.</summary>
     private RequestId IdOf(ApiKeyEntry caller, RequestId sent) => PassesIdsUnchanged ? sent : caller.Bind(sent);

@@ -52,8 +52,8 @@ internal sealed class MethodHiddenFromNSwag(MethodInfo handler) : MethodInfo
 
     public override string? ToString() => handler.ToString();
 
-    /// <summary>NSwag recognizes this attribute by its name, in any namespace. Swashbuckle obeys only its own type.
-    /// </summary>
+    /// <summary>The attribute that makes NSwag skip a route. NSwag recognizes this attribute by its name, in any
+    /// namespace. Swashbuckle obeys only its own type.</summary>
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class SwaggerIgnoreAttribute : Attribute;
 }

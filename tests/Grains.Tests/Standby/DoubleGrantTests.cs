@@ -98,9 +98,9 @@ public sealed class DoubleGrantTests : IDisposable
     private Guid[] ReleasedAfterLateAnswers()
     {
         // The first late answer is only handled after a turn of the thread pool, and each further one at once.
-        _acquire.OnRepeated(Task.FromResult(new AcquireResult { Outcome = LockOutcome.Ended }));
-        _acquire.OnRepeated(Task.FromResult(Granted(_pushed)));
-        _acquire.OnRepeated(Task.FromResult(Granted(_other)));
+        _acquire.OnRetriedElsewhere(Task.FromResult(new AcquireResult { Outcome = LockOutcome.Ended }));
+        _acquire.OnRetriedElsewhere(Task.FromResult(Granted(_pushed)));
+        _acquire.OnRetriedElsewhere(Task.FromResult(Granted(_other)));
         return [.. _released];
     }
 

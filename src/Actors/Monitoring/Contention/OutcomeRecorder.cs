@@ -64,7 +64,7 @@ internal readonly struct OutcomeRecorder(ActorTable table)
     /// <summary>How many failed waits of a tenant's report count for the whole service. Callers wait only for a lock
     /// that has been in use, each for some time, and the lock's own queue would not have taken more of them.</summary>
     private long MostFailuresOf(LockKey key, FamilyContention totals) =>
-        table.Find(key) is null && !table.Monitor.Remembers(key)
+        table.Find(key) is null && !table.Monitor.WasKeyInUse(key)
             ? 0
             : Math.Min((long)totals.TimeWaited.TotalMilliseconds, table.Limits.MaxWaiters);
 }

@@ -12,7 +12,8 @@ internal sealed class FinishedWaits(TimeProvider time, Func<ICallerContext?>? ca
 
     private const int MaxFamilies = 32;
 
-    /// <summary>Two intervals of the reporter, whose timer may fire a little early.</summary>
+    /// <summary>How long waits are summed before they are reported: two intervals of the reporter, whose timer may fire
+    /// a little early.</summary>
     private static readonly TimeSpan CollectFor = 1.95 * BacklogReport.Interval;
 
     /// <summary>How long a summary is retried. That outlasts the detection of a crashed silo.</summary>

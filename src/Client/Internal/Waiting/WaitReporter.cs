@@ -112,7 +112,8 @@ internal sealed class WaitReporter(
     private IEnumerable<Pending> TakeFinished_NeedsLock() =>
         _finished.TakeReports().Select(static each => new Pending(each.Report, each.OnSent));
 
-    /// <summary>A backlog has one report in flight at a time, because no transport keeps the order of calls.</summary>
+    /// <summary>Takes the backlogs that are due to be reported. A backlog has one report in flight at a time, because
+    /// no transport keeps the order of calls.</summary>
     private List<Pending> TakeBacklogs_NeedsLock()
     {
         var clocks = _backlogs.Values.Select(static backlog => backlog.Client).Distinct()
@@ -151,7 +152,7 @@ internal sealed class WaitReporter(
         await Task.WhenAll(due.Zip(results, FollowAsync)).ConfigureAwait(false);
     }
 
-    /// <summary>A backlog that is lost is not repeated.</summary>
+    /// <summary>Awaits the outcome of a report. A backlog that is lost is not repeated.</summary>
     private async Task FollowAsync(Pending sent, Task<bool> result)
     {
         var limit = sent.Backlog is null ? Timeout.InfiniteTimeSpan : BacklogReport.Lifetime;

@@ -15,8 +15,7 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>The lease that the command may write or remove; none if it does neither.</summary>
     public LeaseId Lease { get; init; }
 
-    /// <summary>The lease that has ended, or has a new id, once a majority has run the command; otherwise none.
-    /// </summary>
+    /// <summary>The lease id that this command removes or replaces; none if it does neither.</summary>
     public LeaseId Superseded { get; init; }
 
     /// <summary>The highest token of the lease to write; none if no lease is written.</summary>

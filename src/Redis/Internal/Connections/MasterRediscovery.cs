@@ -13,7 +13,8 @@ internal sealed class MasterRediscovery
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A replica that hangs must not fail the grant that waits for its check.</summary>
+    /// <summary>The timeout of a replica's check. A replica that hangs must not fail the grant that waits for its
+    /// check.</summary>
     private static readonly TimeSpan ReplicaTimeout = TimeSpan.FromMilliseconds(400);
 
     private readonly ConfigurationOptions? _options;

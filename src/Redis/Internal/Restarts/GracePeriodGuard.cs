@@ -136,8 +136,8 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         return true;
     }
 
-    /// <summary>A master that was demoted while this process was idle does not fail the call, because a poll would
-    /// have found its successor by now.</summary>
+    /// <summary>Probes the server before a call. A master that was demoted while this process was idle does not fail
+    /// the call, because a poll would have found its successor by now.</summary>
     private async Task ProbeForAsync(LeaseCall call)
     {
         var grace = PeriodOf(call);

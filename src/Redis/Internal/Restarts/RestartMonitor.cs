@@ -14,8 +14,8 @@ internal sealed class RestartMonitor : IDisposable
     /// <summary>A process that sends nothing learns of a new shard only by asking.</summary>
     private const int PollsPerRefresh = 5;
 
-    /// <summary>An idle process still polls, or its next caller would pay for a failover or a dead connection.
-    /// </summary>
+    /// <summary>How many ticks pass between the polls of an idle process. An idle process still polls, or its next
+    /// caller would pay for a failover or a dead connection.</summary>
     private const int TicksPerIdlePoll = 6;
 
     private static readonly TimeSpan PollEvery = TimeSpan.FromSeconds(1);

@@ -19,7 +19,7 @@ internal sealed class LockCopyPlanner(string name, int majority, LockReading? ke
     private TimeSpan _longest;
     private string? _copied;
 
-    /// <summary>The last reading of the target if its value is the quorum's own, and otherwise a free one.</summary>
+    /// <summary>The target's last reading if this quorum wrote it; otherwise <see cref="LockReading.Free"/>.</summary>
     private LockReading _own = LockReading.Free;
 
     public string Name => name;

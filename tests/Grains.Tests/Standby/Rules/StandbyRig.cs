@@ -31,7 +31,7 @@ internal sealed class StandbyRig : IDisposable
             .AddSingleton(CreateGrainFactory()).AddSingleton(_ => CreateComparer())
             .AddSingleton(all => SiloServices.Create(Substitute.For<IGrainRuntime>(), _clock, store, all))
             .AddSingleton<StandbyReferences>().AddSingleton<StoreMismatches>().AddSingleton<CrashedSilos>()
-            .AddSingleton<PeerSilos>().AddSingleton<DataLossGuard>().AddSingleton<StandInFilter>()
+            .AddSingleton<PeerSilos>().AddSingleton<DataLossGuard>().AddSingleton<StandbyCallFilter>()
             .AddSingleton<StandbyActors>().AddSingleton<StandbyAdmission>().AddSingleton<KeyLocator>()
             .AddSingleton<RuntimePing>(all => new FakeRuntimePing(all, this));
         AcquireCallerFilter.AddTo(services);

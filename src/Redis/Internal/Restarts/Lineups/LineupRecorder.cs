@@ -14,11 +14,11 @@ internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider tim
     /// <summary>How long a lineup may still have voted after it was last recorded.</summary>
     public static readonly TimeSpan Tolerance = 2 * Interval;
 
-    /// <summary>Recording pauses after this time without a vote. It outlasts the usual pause between two renewals.
+    /// <summary>The time without a vote after which recording pauses. It outlasts the usual pause between two renewals.
     /// </summary>
     public static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(30);
 
-    /// <summary>A pause still has these surveys, which keep the connections in use.</summary>
+    /// <summary>The interval of the surveys while recording pauses. They keep the connections in use.</summary>
     private static readonly TimeSpan IdleInterval = 10 * Interval;
 
     /// <summary>How long a survey waits for the remaining masters once a majority has answered.</summary>
@@ -63,7 +63,7 @@ internal sealed class LineupRecorder(RedisLeaseOptions options, TimeProvider tim
             BackgroundWork.Watch(BackgroundWork.Detach(() => Task.Run(KeepRecordingAsync)), static _ => { });
         }
 
-        return survey.PredecessorSeen(at) is { } seen && uptime > seen + UptimeTracker.Rounding
+        return survey.TimeSincePredecessor(at) is { } seen && uptime > seen + UptimeTracker.Rounding
             ? seen > Tolerance ? seen - Tolerance : TimeSpan.Zero
             : null;
     }

@@ -9,7 +9,7 @@ namespace LockActors.Grains;
 /// from its original caller to its original grain. Orleans cannot replace a call's context, so it runs those filters
 /// itself. <see cref="AcquireCallerFilter"/> calls it, because one more registered filter would slow every call of the
 /// silo.</summary>
-internal sealed class StandInFilter(IServiceProvider services)
+internal sealed class StandbyCallFilter(IServiceProvider services)
 {
     /// <summary>Whether no filter of the application runs earlier, and would see the standby's own id.</summary>
     public bool IsFirst => All[0] is AcquireCallerFilter;
