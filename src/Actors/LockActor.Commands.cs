@@ -216,26 +216,21 @@ public sealed partial class LockActor
     public void Detach(RequestId request) => DetachCall(default, request);
 
     /// <inheritdoc cref="LockMachine.DetachServed"/>
-    internal void DetachServed(RequestId request)
-    {
-        lock (_turn)
-        {
-            if (!_retired)
-            {
-                Run_NeedsTurn(static (machine, request, now) => machine.DetachServed(request, now), request);
-            }
-        }
-    }
+    internal void DetachServed(RequestId request) => DetachCall(default, request, isServedElsewhere: true);
 
     /// <summary>Reports that the caller of an open call has disconnected. An actor with open calls is never evicted, so
     /// an evicted actor can ignore this.</summary>
-    private void DetachCall(CallId call, RequestId request)
+    private void DetachCall(CallId call, RequestId request, bool isServedElsewhere = false)
     {
         lock (_turn)
         {
             if (!_retired)
             {
-                Run_NeedsTurn(static (machine, it, now) => machine.Detach(it.call, it.request, now), (call, request));
+                Run_NeedsTurn(
+                    static (machine, it, now) => it.isServedElsewhere
+                        ? machine.DetachServed(it.request, now)
+                        : machine.Detach(it.call, it.request, now),
+                    (call, request, isServedElsewhere));
             }
         }
     }

@@ -21,6 +21,10 @@ public sealed record LimitViolation(string Field, string Message)
         init;
     }
 
+    /// <summary>Creates a violation from the fields of an HTTP response.</summary>
+    internal static LimitViolation OfResponse(string field, string? detail, long? minTtlMs, long? maxTtlMs) =>
+        new(field, detail ?? $"{field} is not valid.") { AllowedTtls = TtlRange.OfMilliseconds(minTtlMs, maxTtlMs) };
+
     /// <summary>Whether another violation has the same field and message.</summary>
     /// <param name="other">The other violation.</param>
     public bool Equals(LimitViolation? other) => other is not null && Field == other.Field && Message == other.Message;

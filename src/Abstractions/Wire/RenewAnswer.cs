@@ -69,12 +69,8 @@ public sealed record RenewAnswer
     {
         WireStatus.Renewed when ValidMs is not null => new(RenewOutcome.Renewed, WireDurations.Read(ValidMs), sent),
         WireStatus.Lost => new(RenewOutcome.Lost, Reason: WireEnumNames.ReasonOf(Reason)),
-        WireStatus.Rejected when Field is not null => new(
-            RenewOutcome.Rejected,
-            Violation: new(Field, Detail ?? $"{Field} is not valid.")
-            {
-                AllowedTtls = TtlRange.OfMilliseconds(MinTtlMs, MaxTtlMs),
-            }),
+        WireStatus.Rejected when Field is not null =>
+            new(RenewOutcome.Rejected, Violation: LimitViolation.OfResponse(Field, Detail, MinTtlMs, MaxTtlMs)),
         _ => new(RenewOutcome.Unavailable, Cause: Cause) { IsOverloaded = Overloaded == true },
     };
 }

@@ -61,10 +61,7 @@ internal readonly record struct HttpResult(TimeSpan Sent, int Status, byte[] Bod
         Status is BadRequest or TooManyRequests
         && Read(WireJson.Default.WireProblem) is { Field: { } field } problem
         && (Status == BadRequest || field == LimitViolation.Waiters)
-            ? new LimitViolation(field, problem.Detail ?? $"{field} is not valid.")
-            {
-                AllowedTtls = TtlRange.OfMilliseconds(problem.MinTtlMs, problem.MaxTtlMs),
-            }
+            ? LimitViolation.OfResponse(field, problem.Detail, problem.MinTtlMs, problem.MaxTtlMs)
             : null;
 
     /// <summary>Returns a violation if the response denies access to this client.</summary>

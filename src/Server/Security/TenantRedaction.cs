@@ -52,11 +52,13 @@ internal static class TenantRedaction
             Lost = report.Lost is { } lost ? Hide(lost) : null,
         };
 
+    /// <summary>Hides the cause from a tenant. An overload that only the cause shows is kept in the flag.</summary>
     public static AcquireReply For(this AcquireReply reply, ApiKeyEntry reader) =>
         reader.Prefixes.IsEmpty || reply.Cause is null
             ? reply
             : reply with { Cause = Cause, IsOverloaded = reply.IsOverloaded };
 
+    /// <inheritdoc cref="For(AcquireReply, ApiKeyEntry)"/>
     public static RenewReply For(this RenewReply reply, ApiKeyEntry reader) =>
         reader.Prefixes.IsEmpty || reply.Cause is null
             ? reply

@@ -1,3 +1,4 @@
+using LockActors.Engine;
 using LockActors.Monitoring;
 
 namespace LockActors.Actors.Monitoring;
@@ -32,7 +33,7 @@ internal sealed class ReportedBacklogs
             _byClient[report.Id] = (report, now);
             Callers += report.Count;
             BlockedCallers += BlockedIn(report);
-            ExpireNoLaterThan(now + BacklogReport.Lifetime);
+            _nextExpiry = TimeMath.Earlier(_nextExpiry, now + BacklogReport.Lifetime);
         }
 
         return previous;
@@ -55,7 +56,7 @@ internal sealed class ReportedBacklogs
             }
             else
             {
-                ExpireNoLaterThan(at + BacklogReport.Lifetime);
+                _nextExpiry = TimeMath.Earlier(_nextExpiry, at + BacklogReport.Lifetime);
             }
         }
 
@@ -76,8 +77,6 @@ internal sealed class ReportedBacklogs
         Count = each.Report.Count,
         LongestWait = each.Report.LongestWait,
     });
-
-    private void ExpireNoLaterThan(TimeSpan due) => _nextExpiry = due < _nextExpiry ? due : _nextExpiry;
 
     private TimeSpan? Remove(long client)
     {
