@@ -163,6 +163,22 @@ public sealed class NuspecTests(Packed packed)
         }
     }
 
+    [Fact]
+    public void Readmes_BeginWithTheirPackageAndContinueWithTheSharedText()
+    {
+        var shared = File.ReadAllText(Path.Combine(Source.Root, "eng", "package", "README.md")).TrimEnd();
+        foreach (var path in Directory.GetFiles(packed.Feed, "*.nupkg"))
+        {
+            var package = Nuspec.Read(path);
+            using var archive = ZipFile.OpenRead(path);
+            using var readme = new StreamReader(archive.GetEntry("README.md")!.Open());
+
+            Assert.Equal($"# {package.Id}\n\n{package.Description}\n\n{shared}", readme.ReadToEnd().TrimEnd());
+        }
+
+        Assert.Distinct(All.Select(static package => package.Description));
+    }
+
     /// <summary>Of our own packages without the version, which must be that of this build.</summary>
     private string Line((string Id, string Version) dependency)
     {
