@@ -4,7 +4,7 @@ using LockActors.Redis;
 namespace LockActors.Silo.Settings;
 
 /// <summary>The settings of the lease store.</summary>
-internal sealed partial record StoreSettings : IValidatableObject
+internal sealed record StoreSettings : IValidatableObject
 {
     /// <summary>The most masters that may be named: 15.</summary>
     public const int MaxMasters = 15;
@@ -52,6 +52,11 @@ internal sealed partial record StoreSettings : IValidatableObject
 
     /// <summary>Whether a Redis that may evict keys grants no lock. Default: false.</summary>
     public bool RequireNoEviction { get; init; }
+
+    /// <summary>Obsolete. It is accepted and ignored. Range: 0 to 1 s.</summary>
+    [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
+    [Obsolete("A released lease is removed at once; leave it out.")]
+    public TimeSpan? Linger { get; init; }
 
     /// <summary>How many replicas of a single Redis must acknowledge a grant or renewal. Default: 0; range: 0 to
     /// 15.</summary>
