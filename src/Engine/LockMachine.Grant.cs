@@ -187,37 +187,30 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Refuses a request the second time. The other limit may belong to a released lease, which release 0.4
-    /// leaves in the store for 5 ms, so the call stays open for one more attempt.</summary>
     private void OnGrantMetOtherLimit(Waiter granting, long limit)
     {
-        if (granting.HasMetOtherLimit)
+        if (!TryOutwaitDeferredRemoval(granting))
         {
             Refuse(granting, OtherLimit(limit, granting.Request));
-            return;
         }
-
-        _pause.InDoubtUntil = Now + Backoff.First;
-        granting.HasMetOtherLimit = true;
-        granting.LongPollUntil = granting.NoWait ? Never : _pause.InDoubtUntil + Backoff.Last;
-        ReturnToQueue(granting);
     }
 
-    /// <summary>Tries the ways in which the stored lease may be no obstacle, and otherwise waits for it.</summary>
+    /// <summary>Handles a grant that a stored lease has refused. The request waits for that lease, unless it may hold,
+    /// join, replace or recall it.</summary>
     private void OnGrantMetLease(Waiter granting, in StoreEffect effect, in StoreRefusal refusal)
     {
         _presumedExpiries = null;
 
         // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
         var mayBeClaimed = MayHaveOtherHolders(effect.Old);
-        var isWorthLoading = mayBeClaimed || (_recorder is not null && refusal.HasMetLeaseOf(Service));
-        if ((isWorthLoading && !granting.HasLoadedAfterRefusal) || MayHoldElsewhere(granting) || HasWaiterThatMayHold)
+        var mayHaveRoom = mayBeClaimed || MayJoinLeaseOfOwnService(refusal);
+        if ((mayHaveRoom && !granting.HasLoadedAfterRefusal) || MayHoldElsewhere(granting) || HasWaiterThatMayHold)
         {
             LoadAfterRefusal(granting);
         }
-        else if (_limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(effect) == true)
+        else if (MayHaveMetLastLease(effect, refusal))
         {
-            ReplaceLastLease(granting, effect, Ended);
+            ReplaceLastLease(granting, effect, Ended!);
         }
         else if (granting.NextTry(refusal.Tag, Now) is { } afterRecall)
         {
@@ -233,6 +226,16 @@ public sealed partial class LockMachine
             }
         }
     }
+
+    /// <summary>Whether the stored lease is a shared one of this service, whose holders a load would find in its
+    /// journal.</summary>
+    private bool MayJoinLeaseOfOwnService(in StoreRefusal refusal) =>
+        HasJournaledHolders && refusal.HasMetLeaseOf(Service);
+
+    /// <summary>Whether the stored lease may be the last one that ended here, because it lasts longer than any can.
+    /// </summary>
+    private bool MayHaveMetLastLease(in StoreEffect refused, in StoreRefusal refusal) =>
+        _limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(refused) == true;
 
     private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MayHoldElsewhere);
 

@@ -13,12 +13,17 @@ public sealed record LimitViolation(string Field, string Message)
     /// request until its wait timeout.</summary>
     public bool MayPass => Field == Waiters;
 
-    /// <summary>The allowed range, if a TTL was rejected. Before 0.9, only the message has it.</summary>
+    /// <summary>The allowed range, if a TTL was rejected. If the reply had no such fields, it is read from the message.
+    /// </summary>
     internal TtlRange? AllowedTtls
     {
         get => Field == TtlRejection.Field ? field ?? ReleasedMessages.ReadAllowedTtls(Message) : null;
         init;
     }
+
+    /// <summary>Creates a violation from the fields of an HTTP response.</summary>
+    internal static LimitViolation OfResponse(string field, string? detail, long? minTtlMs, long? maxTtlMs) =>
+        new(field, detail ?? $"{field} is not valid.") { AllowedTtls = TtlRange.OfMilliseconds(minTtlMs, maxTtlMs) };
 
     /// <summary>Whether another violation has the same field and message.</summary>
     /// <param name="other">The other violation.</param>

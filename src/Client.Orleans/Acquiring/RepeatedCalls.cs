@@ -4,8 +4,8 @@ namespace LockActors.Client.Orleans;
 
 /// <summary>Undoes what a paused silo does when it resumes, and runs the calls of an acquire that a standby has served.
 /// </summary>
-/// <remarks>The lock would otherwise stay blocked for the confirm window. Only a silo of release 0.9, or the request
-/// of a caller that polls by itself, would block it for the whole TTL.</remarks>
+/// <remarks>The lock would otherwise stay blocked for the confirm window. Only a silo that does not make late grants
+/// provisional, or the request of a caller that polls by itself, would block it for the whole TTL.</remarks>
 internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
 {
     private const int MaxAttempts = 3;
@@ -57,8 +57,9 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
         }
     }
 
-    /// <summary>A call that overtakes the late one is answered as queued, and the late one gets the grant. A grain
-    /// whose standby is just returning the key can be unavailable, and its silo can pause again.</summary>
+    /// <summary>Resends a timed-out acquire, up to three times, to learn whether it was granted. A call that overtakes
+    /// the late one is answered as queued, and the late one gets the grant. A grain whose standby is just returning the
+    /// key can be unavailable, and its silo can pause again.</summary>
     private async Task<AcquireResult> AskAgainAsync(AcquireCall call)
     {
         ServedElsewhereEncoding.Mark(call.RequestId);

@@ -11,17 +11,17 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// </summary>
     private const int Routes = 16;
 
-    /// <summary>How many of them are tried first. After a rollback, a gateway of release 0.8 logs an error for each
-    /// ping, and reads no other call of this client meanwhile.</summary>
+    /// <summary>How many of them are tried first. A gateway that does not know the standby grains, as after a rollback,
+    /// logs an error for each ping, and reads no other call of this client meanwhile.</summary>
     private const int FirstRoutes = 3;
 
     /// <summary>How many overdue calls get a ping through their own gateway in one survey.</summary>
-    private const int MostOverdue = 4;
+    private const int MostOverduePings = 4;
 
     public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>A survey that takes longer changes nothing, because its route may have fallen silent. It
-    /// exceeds the longest time that a silent target is given.</summary>
+    /// <summary>The timeout of one survey. A survey that takes longer changes nothing, because its route may have
+    /// fallen silent. It exceeds the longest time that a silent target is given.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.4);
 
     /// <summary>Applies after a timeout, so that an overloaded cluster completes a survey too.</summary>
@@ -71,7 +71,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// <summary>Lets the next survey also ping the gateway of a grain whose call is overdue.</summary>
     public void Suspect(IAddressable grain)
     {
-        if (_overdue.Count < MostOverdue && !_overdue.Contains(grain))
+        if (_overdue.Count < MostOverduePings && !_overdue.Contains(grain))
         {
             _overdue.Enqueue(grain);
         }
@@ -137,7 +137,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
             : new(chosen, cluster, time);
         if (current is null && detour is not null && !chosen.Relays)
         {
-            // The call filters of release 0.9 may reject this call, which every key needs.
+            // On a route that does not relay, call filters may reject this call, which every key needs.
             await chosen.Entry.LocateAsync([]).ConfigureAwait(false);
         }
 

@@ -2,13 +2,11 @@ namespace LockActors.Engine;
 
 /// <summary>The lease as it is in the store: one lease for all holders of the lock. It is a struct, so that a grant
 /// allocates nothing.</summary>
-/// <remarks>The number of reserved tokens serves as the epoch, because earlier releases would misread a new field. The
-/// remaining time cannot show a claim: the lease may have been rewritten, or may have the longest TTL.</remarks>
+/// <remarks>The number of reserved tokens serves as the epoch, because the stored formats have no room for another
+/// field. The remaining time cannot show a claim: the lease may have been rewritten, or may have the longest TTL.
+/// </remarks>
 internal struct Lease
 {
-    /// <summary>An upper bound of the usual latency of a grant in the store.</summary>
-    private static readonly TimeSpan SlowestGrant = TimeSpan.FromMilliseconds(500);
-
     public LeaseId Id;
     public LeaseOrigin Origin;
 
@@ -236,10 +234,7 @@ internal struct Lease
                 : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
-
-            // Activations of earlier releases know no epochs. They withdraw an unconfirmed grant unless the store has
-            // more time left than the grant and its drift can explain.
-            Ttl = IsUnclaimed ? Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl)) : ttl,
+            Ttl = IsUnclaimed ? ClaimMargin.AddTo(ttl, limits) : ttl,
 
             // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
             Longest = IsGrantedHere || Id.IsOfGroup ? longest : default,

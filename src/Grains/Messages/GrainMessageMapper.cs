@@ -10,7 +10,8 @@ internal static class GrainMessageMapper
     /// <summary>The longest long poll. Grain calls time out after 30 s by default.</summary>
     private static readonly TimeSpan MaxLongPoll = TimeSpan.FromSeconds(20);
 
-    /// <summary>The caller of a later call may have given up its upgrade at a standby.</summary>
+    /// <summary>How long the offer of an upgrade can be taken. The caller of a later call may have given up its upgrade
+    /// at a standby.</summary>
     private static readonly TimeSpan OfferLifetime = TimeSpan.FromSeconds(1);
 
     /// <summary>Converts the waiting calls of a migrated grain, each with the time that it has waited.</summary>
@@ -25,9 +26,8 @@ internal static class GrainMessageMapper
         }
     }
 
-    /// <summary>The holder name that a call carries. Clients of the first release sent it in another field.</summary>
-    public static string? HolderOf(AcquireCall call) =>
-        call.Holder ?? (call.Scope == Guid.Empty ? call.ReentrantOwner : null);
+    /// <summary>The holder name that a call carries, or null.</summary>
+    public static string? HolderOf(AcquireCall call) => call.Holder ?? call.OwnerAsHolder();
 
     /// <param name="now">The wall clock in microseconds, or null if no other activation can serve the request.</param>
     public static bool TryRead(
@@ -56,7 +56,9 @@ internal static class GrainMessageMapper
             ApiKeyName = call.ApiKeyName,
             TraceId = call.TraceId,
             Raises = LeaseId.FromBits(call.Raises),
-            Permits = call is { Permits: 0, Mode: not LockMode.Semaphore } ? 1 : call.Permits, // Of an earlier client.
+
+            // A call without this field has 0.
+            Permits = call is { Permits: 0, Mode: not LockMode.Semaphore } ? 1 : call.Permits,
             Ttl = call.Ttl,
             Wait = call.Wait,
             WaitedFor = call.WaitedFor,
@@ -140,7 +142,8 @@ internal static class GrainMessageMapper
         OfferedAt = grant.Confirmed ? 0 : time.UnixMicroseconds(),
     };
 
-    /// <summary>A call from the future counts too, because the caller's clock could hide a delay.</summary>
+    /// <summary>Whether a call has taken too long to arrive. A call from the future counts too, because the caller's
+    /// clock could hide a delay.</summary>
     private static bool IsOverdue(AcquireCall call, long now) =>
         Math.Abs((double)now - call.AskedAt - call.WaitedFor.TotalMicroseconds)
             > LockRequest.OverdueAfter.TotalMicroseconds;

@@ -14,7 +14,7 @@ internal sealed class GrainStorageClient(
     GrainStorageOptions options,
     TimeProvider time,
     ILogger log,
-    Func<bool> hasEarlierReleases)
+    Func<bool> hasOneRowSilos)
 {
     /// <summary>The state name under which Orleans stores the rows.</summary>
     public const string StateName = "lockactors";
@@ -55,8 +55,8 @@ internal sealed class GrainStorageClient(
             return second;
         }
 
-        // Earlier releases neither record the owner of a row nor read a second row.
-        return first.Row.Key is null || hasEarlierReleases()
+        // A row without an owner, or one that a silo without second rows may use, stays shared by both locks.
+        return first.Row.Key is null || hasOneRowSilos()
             ? first
             : second with { Row = new LeaseRow { Fence = first.Row.Fence } };
     }

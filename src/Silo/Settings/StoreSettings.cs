@@ -53,7 +53,7 @@ internal sealed record StoreSettings : IValidatableObject
     /// <summary>Whether a Redis that may evict keys grants no lock. Default: false.</summary>
     public bool RequireNoEviction { get; init; }
 
-    /// <summary>Accepted for configurations of earlier releases, and ignored. Range: 0 to 1 s.</summary>
+    /// <summary>Obsolete. It is accepted and ignored. Range: 0 to 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:00:01")]
     [Obsolete("A released lease is removed at once; leave it out.")]
     public TimeSpan? Linger { get; init; }

@@ -68,11 +68,11 @@ if verb == 'read locks' then
 end
 
 -- The remaining verbs write. Guarantees: none of them changes a master that may vote.
-local admitted, copier, blocked, earlier, last_max_ttl = unpack(KEYS, 1, 5)
+local admitted, copier, blocked, outdated, last_max_ttl = unpack(KEYS, 1, 5)
 if redis.call('GET', admitted) == run then return 'admitted' end
 if (redis.call('GET', copier) or process) ~= process then return 'claimed' end
 if verb == 'resign' then return redis.call('DEL', copier) >= 0 end
-if redis.call('GET', earlier) or redis.call('PTTL', last_max_ttl) == -1 then return 'earlier release' end
+if has_outdated_client(outdated, last_max_ttl) then return OUTDATED_CLIENT end
 if (string.match(info, 'uptime_in_seconds:(%d+)') + 1) * 1000 >= tonumber(voting_uptime) then return 'old enough' end
 redis.call('SET', copier, process, 'PX', claim_ttl)
 if verb == 'claim' then return true end
@@ -90,12 +90,12 @@ local function at_least(ttl, key) return string.format('%.0f', math.max(1, tonum
 -- is neither stays. A ttl of -1 means no expiry.
 local function raise(key, text, ttl)
   local function counter_of(record)
-    local counter = tonumber(string.match(record, '^%d+')) or 0
+    local counter = tonumber(string.match(record, RECORD_LAST)) or 0
     return counter > 9007199254740991 and 0 or counter
   end
   local own, left = read(key)
-  if left ~= -2 and not (string.find(own, '^%d+$') or string.find(own, '^%d+|%d+|')) then return end
-  local completes_own = string.find(own, '^%d+|%d+|$') and #text > #own and string.sub(text, 1, #own) == own
+  if left ~= -2 and not (string.find(own, RECORD_IS_ONLY_LAST) or string.find(own, RECORD_HAS_TOKENS)) then return end
+  local completes_own = string.find(own, RECORD_IS_ONLY_TOKENS) and #text > #own and string.sub(text, 1, #own) == own
   if counter_of(text) <= counter_of(own) and not completes_own then return end
   if ttl == ANY then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
 end
