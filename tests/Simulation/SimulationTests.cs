@@ -98,7 +98,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
-    /// <summary>The output counts events, grants and refusals. It must not depend on what a process ran before.</summary>
+    /// <summary>The output counts events, grants and refusals, whatever a process has run before.</summary>
     [Theory]
     [InlineData("1-10")]
     [InlineData("61000001-61000030")]
