@@ -31,7 +31,7 @@ jobs:
       - name: Install promtool, nginx and twemproxy
         run: sudo apt-get update && sudo apt-get install -y prometheus nginx-light nutcracker
       - run: ./test.sh --all
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: test-results
@@ -40,7 +40,7 @@ jobs:
             artifacts/TestResults
 
       - run: dotnet pack -c Release -o artifacts/feed
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages
           path: artifacts/feed

@@ -61,16 +61,16 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages
           path: artifacts/feed
 
       # The SDK cross-compiles. Only the short RUN steps of the final arm64 stages are emulated.
-      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-qemu-action@v4
         with:
           platforms: arm64
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-buildx-action@v4
 
       # The builds and both logins come before any push, because a published package cannot be replaced.
       - name: Build the images into the builder's cache
