@@ -1,4 +1,4 @@
-# Five independent masters form a Redlock quorum, without replicas or cluster mode. See docs/stores/REDIS.md.
+# Five independent masters form a Redlock quorum, without replicas or cluster mode. See docs/stores/REDLOCK.md.
 # Locks survive the failure of any two masters, and of silos. redis-0 also has the membership table.
 # While it is down, no silo can start or be declared dead, so only standbys serve the locks of a silo that crashes.
 # The alert LockMembershipUnreachable of deploy/monitoring/alerts.yaml reports that outage.

@@ -25,8 +25,8 @@ public sealed class LockClientOptions
     /// is repeated in the background until the lease expires. Default: 5 s; range: 100 ms to 1 minute.</summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The maximum number of renewals in flight. A renewal that has had no reply for 50 ms no longer counts.
-    /// Default: 64; range: 1 to 1,024.</summary>
+    /// <summary>The maximum number of batches of renewals in flight. A batch that has had no reply for 50 ms no longer
+    /// counts. Default: 64; range: 1 to 1,024.</summary>
     public int MaxConcurrentRenewals { get; set; } = 64;
 
     /// <summary>How many times a lease may be handed off between waiters of this client before it is released to the

@@ -8,7 +8,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace LockActors.EntityFrameworkCore;
 
 /// <summary>Records the acquisitions that one context has fenced, and the entities that depend on each. The rule is in
-/// docs/develop/FENCING-DETAILS.md.</summary>
+/// docs/internals/DBCONTEXT-REUSE.md.</summary>
 /// <remarks>An acquisition is active, and checked in every transaction, until it is released and the context has moved
 /// on to other work. It is then retired, and applies only to the entities that were read or changed under it.</remarks>
 internal sealed class DbContextFenceTracker : IContextFences

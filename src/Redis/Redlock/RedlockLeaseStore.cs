@@ -9,7 +9,7 @@ namespace LockActors.Redis.Redlock;
 /// <summary>Stores leases on a majority of independent Redis masters (Redlock), with fencing tokens.</summary>
 /// <remarks>A change counts if a majority makes it within the lease's TTL. The actor proposes a token, and every master
 /// with an equal or higher counter refuses it. A grant therefore needs a majority that stored the token, and tokens
-/// never decrease. docs/reference/SAFETY.md states the guarantees, and when only fencing protects a resource.</remarks>
+/// never decrease. docs/stores/REDLOCK.md states the guarantees, and when only fencing protects a resource.</remarks>
 internal sealed class RedlockLeaseStore
     : ILeaseStore, ILeaseStoreHealth, IHasKeyPrefix, IListableLeaseStore, IHasThirdPartyKeys, IMayLoseData,
         IHasNoWaitQueue, IHasQuorum, IHasQuorumOperations, IHasMasterChecks, IAsyncDisposable, IDisposable

@@ -2,7 +2,8 @@ namespace LockActors.Redis.Redlock;
 
 /// <summary>Copies the fencing counters and leases of a quorum to a restarted master, and then lets it vote. Locks are
 /// granted, renewed and released meanwhile.</summary>
-/// <remarks><c>tests/Models/CatchUp</c> models the protocol, and docs/reference/SAFETY.md states its rules.</remarks>
+/// <remarks><c>tests/Models/CatchUp</c> models the protocol, and docs/internals/REDLOCK-PROTOCOL.md states its rules.
+/// </remarks>
 /// <param name="target">The restarted master.</param>
 internal sealed class MasterCopier(
     ICatchUpMaster target, CatchUpSources sources, TimeProvider time, CancellationToken cancellationToken)
