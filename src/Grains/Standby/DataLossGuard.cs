@@ -12,12 +12,13 @@ internal sealed class DataLossGuard(IServiceProvider services)
     /// <summary>A silo that answers before and after this time has run for a default grace period.</summary>
     private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeProvider Time = TimeProvider.System;
-
     private readonly CancellationTokenSource _stopping = new();
     private LockGrainOptions? _options;
     private int _losses;
     private int _settledLosses;
+
+    /// <summary>The system clock, also where a test controls the clock of its leases.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public bool MayLackLeases => Volatile.Read(ref _settledLosses) != Volatile.Read(ref _losses);
 

@@ -31,12 +31,15 @@ internal sealed class StandbyRig : IDisposable
             .AddSingleton(CreateGrainFactory()).AddSingleton(_ => CreateComparer())
             .AddSingleton(all => SiloServices.Create(Substitute.For<IGrainRuntime>(), _clock, store, all))
             .AddSingleton<StandbyReferences>().AddSingleton<StoreMismatches>().AddSingleton<CrashedSilos>()
-            .AddSingleton<PeerSilos>().AddSingleton<DataLossGuard>().AddSingleton<StandInFilter>()
+            .AddSingleton<PeerSilos>().AddSingleton<StandInFilter>()
+            .AddSingleton(all => new DataLossGuard(all) { Time = GuardClock })
             .AddSingleton<StandbyActors>().AddSingleton<StandbyAdmission>().AddSingleton<KeyLocator>()
             .AddSingleton<RuntimePing>(all => new FakeRuntimePing(all, this));
         AcquireCallerFilter.AddTo(services);
         _services = services.BuildServiceProvider();
     }
+
+    public SimClock GuardClock { get; } = new();
 
     public FakePeer Self { get; } = new(1);
 
