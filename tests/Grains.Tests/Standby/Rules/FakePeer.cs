@@ -18,6 +18,8 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, 
     /// <summary>Whether it has standbys, when it is asked for the silent silos.</summary>
     public Func<Task<bool>> OnSurvey { get; set; } = static () => throw new NotSupportedException();
 
+    public Func<string[], SiloAddress[]> OnLocate { get; set; } = static _ => throw new NotSupportedException();
+
     /// <summary>The result of each delivery of endings.</summary>
     public Task Delivery { get; set; } = Task.CompletedTask;
 
@@ -57,7 +59,7 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, 
 
     public Task<LeaseSighting?> FindTestLeaseAsync(string key, Guid leaseId) => throw new NotSupportedException();
 
-    public Task<SiloAddress[]> LocateAsync(string[] keys) => throw new NotSupportedException();
+    public Task<SiloAddress[]> LocateAsync(string[] keys) => Task.FromResult(OnLocate(keys));
 
     public Task<bool> TakeHistoryAsync(byte[] intervals) => throw new NotSupportedException();
 

@@ -8,15 +8,15 @@ using NSubstitute.Extensions;
 namespace LockActors.Grains.Tests;
 
 /// <summary>During a rollback, a client's manifest shows standbys for up to a minute after they have gone.</summary>
-public sealed class SilenceSurveyTests : IDisposable
+public sealed class RollbackSurveyTests : IDisposable
 {
     private readonly ServiceProvider _services;
     private readonly SilenceSurvey _survey;
-    private readonly FakeRoutes _routes;
+    private readonly RealRoutes _routes;
     private Task<bool> _answer = Task.FromResult(true);
     private int _pings;
 
-    public SilenceSurveyTests()
+    public RollbackSurveyTests()
     {
         var grains = Substitute.For<IGrainFactory>();
         var entry = new FakePeer(1) { OnPing = OnPingAsync, OnSurvey = () => _answer };
@@ -66,7 +66,7 @@ public sealed class SilenceSurveyTests : IDisposable
         return _answer;
     }
 
-    private sealed class FakeRoutes(StandbyReferences grains) : IRoutes
+    private sealed class RealRoutes(StandbyReferences grains) : IRoutes
     {
         public bool AreAvailable => true;
 
