@@ -44,6 +44,21 @@ public sealed class KeyReturnTests : IDisposable
         Assert.Empty(GrainCalls);
     }
 
+    [Fact]
+    public async Task Return_WhileOneOfTwoSilosStaysSilent_Waits()
+    {
+        await Task.WhenAll(_rig.SilenceAsync(_rig.First), _rig.SilenceAsync(_rig.Second));
+        var actor = _rig.Actors.Get("k");
+        var pings = 0;
+
+        _rig.First.OnPing = () => Task.FromResult(Interlocked.Increment(ref pings) > 0);
+
+        await UntilAsync(() => Volatile.Read(ref pings) > 3);
+        Assert.Same(actor, _rig.Table.Find("k"));
+        _rig.Second.OnPing = static () => Task.FromResult(true);
+        await UntilAsync(() => _rig.Table.Find("k") is null);
+    }
+
     [Theory]
     [InlineData(typeof(UnauthorizedAccessException), nameof(ILockGrain.ConfirmAsync))]
     [InlineData(typeof(SiloUnavailableException), nameof(ILockGrain.DescribeAsync))]

@@ -43,6 +43,20 @@ public sealed class LeaseEndingRelayTests : IDisposable
         Assert.Equal([ReleaseWithoutHold, Revoke], _rig.Second.Endings);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Send_ThatOneSiloRejects_ReachesTheOther(bool isFirst)
+    {
+        var (rejecting, other) = isFirst ? (_rig.First, _rig.Second) : (_rig.Second, _rig.First);
+        rejecting.Delivery = Task.FromException(new UnauthorizedAccessException());
+        Relay.Add(Revoke);
+
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(Relay.SendAsync);
+
+        Assert.Equal([Revoke], other.Endings);
+    }
+
     [Fact]
     public void Send_DuringADelivery_WaitsForIt()
     {

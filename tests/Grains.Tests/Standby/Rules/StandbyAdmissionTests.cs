@@ -52,6 +52,34 @@ public sealed class StandbyAdmissionTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task Serve_ForTwoSilentSilos_NeedsProofForBoth(bool isFirstProven)
+    {
+        _rig.Compare(isFirstProven ? _rig.First : _rig.Second);
+        await Task.WhenAll(_rig.SilenceAsync(_rig.First), _rig.SilenceAsync(_rig.Second));
+        Assert.False(_rig.Admission.MayServe);
+
+        _rig.Compare(isFirstProven ? _rig.Second : _rig.First);
+
+        Assert.True(_rig.Admission.MayServe);
+    }
+
+    [Fact]
+    public void Serve_WhileOneOfTwoSilosStillHasAnotherStore_IsRefused()
+    {
+        var mismatches = _rig.Get<StoreMismatches>();
+        mismatches.Add(_rig.First.Address, "another prefix");
+        mismatches.Add(_rig.Second.Address, "another prefix");
+
+        mismatches.Remove(_rig.First.Address);
+        Assert.False(_rig.Admission.MayServe);
+
+        mismatches.Remove(_rig.Second.Address);
+        Assert.True(_rig.Admission.MayServe);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public async Task Serve_AfterARejectedComparison_NeedsARouterThatComparesTheStores(bool hasRouter)
     {
         _rig.First.RejectsComparison = true;
