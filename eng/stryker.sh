@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Lets Stryker.NET mutate one part of the product in a copy of HEAD, and reports the mutants that no test caught.
 # Usage: eng/stryker.sh PART [FILE...]    FILE narrows it: '**/JobAttempt.cs'.
-# PART is engine, recovery, holders, catch-up, standby, jobs, leases, security or sqlite.
+# PART is engine, recovery, holders, activations, catch-up, standby, router, jobs, leases, security or sqlite.
 # STRYKER_WORKERS sets how many mutants are tested at once; the default is one for each core.
 # Exit codes: 0 the run ended, whatever survived; 64 wrong arguments; 69 Stryker cannot be installed.
 set -euo pipefail
@@ -39,6 +39,10 @@ case $part in
     project=Engine tests=Engine.Tests left_out='Histories/**;PropertyTests.cs;AllocationTests.cs'
     files=(Migration/HolderRecovery.cs 'Journal/*.cs' Leases/{HolderRecorder,UnknownHolders}.cs)
     ;;
+  activations)
+    project=Engine tests=Engine.Tests left_out='Histories/**;PropertyTests.cs;AllocationTests.cs'
+    files=('Scopes/*.cs' LockMachine.Verify.cs Operations/{KeyLoader,LeaseVerifier}.cs Leases/Confirmation.cs)
+    ;;
   catch-up)
     # The Lua script is not mutated. Its rules have patches in tests/data/Mutants.
     project=Redis tests=Redis.Tests filter='MasterCopierTests|FullyQualifiedName~LockCopyPlannerTests'
@@ -51,6 +55,12 @@ case $part in
     kept='Standby/Rules/*.cs;Support/SiloServices.cs'
     files=(Standby/{DataLossGuard,KeyLocator,PeerSilos,StandbyActors,StandbyAdmission}.cs
       Compatibility/LeaseEndingRelay.cs)
+    ;;
+  router)
+    # These tests use a SimClock and fake routes. The simulation and the real clusters would take minutes.
+    project=Client.Orleans tests=Grains.Tests left_out='**/*.cs;../../samples/**/*.cs'
+    kept='Routing/Rules/*.cs;Standby/Rules/FakePeer.cs'
+    files=(Routing/{Detour,LateAnswers,LockRouter,RepeatTurns,SilenceSurvey}.cs)
     ;;
   jobs) project=Jobs tests=Client.Tests filter=Tests.Jobs ;;
   leases)
@@ -65,8 +75,8 @@ case $part in
     exit 0
     ;;
   *)
-    echo "stryker.sh: the part is '$part'; it must be engine, recovery, holders, catch-up, standby, jobs, leases," \
-      "security or sqlite." >&2
+    echo "stryker.sh: the part is '$part'; it must be engine, recovery, holders, activations, catch-up, standby," \
+      "router, jobs, leases, security or sqlite." >&2
     exit 64
     ;;
 esac
