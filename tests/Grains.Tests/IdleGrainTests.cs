@@ -60,7 +60,7 @@ public sealed class IdleGrainTests : IAsyncLifetime
     public async Task Key_AmongMoreFreeOnesThanKeepTheirGrains_IsGrantedAtOnce()
     {
         var all = await Task.WhenAll(
-            Enumerable.Range(0, IdleActorEvictor.Capacity + 100).Select(i => TakeAsync($"free/{i}")));
+            Enumerable.Range(0, IdleActorEvictor.Capacity + 100).Select(i => TakeAsync($"free/{i}", Patience)));
         await Task.WhenAll(all.Select(grant => Service.ReleaseAsync(grant.Key, grant.LeaseId).AsTask()));
 
         for (var i = 0; i < 50; i++)
@@ -132,9 +132,9 @@ public sealed class IdleGrainTests : IAsyncLifetime
     public void Grain_ThatNoSiloHas_IsAnArgumentException() =>
         Assert.Throws<ArgumentException>(() => _cluster.Client.GetGrain<INoSiloHasIt>(0));
 
-    private async Task<LockGrant> TakeAsync(LockKey key)
+    private async Task<LockGrant> TakeAsync(LockKey key, TimeSpan wait = default)
     {
-        var reply = await Service.AcquireAsync(key, new LockRequest { Id = RequestId.New(), Ttl = Ttl });
+        var reply = await Service.AcquireAsync(key, new LockRequest { Id = RequestId.New(), Ttl = Ttl, Wait = wait });
         Assert.Equal(LockOutcome.Granted, reply.Outcome);
         return reply.Grant!;
     }
