@@ -161,6 +161,8 @@ public sealed class DetourTests : IAsyncLifetime
     [RedisFact]
     public async Task Store_ThatNoSiloReaches_StartsNoDetour()
     {
+        // The renewal waits for this timeout. The calls before it are retried if they exceed it.
+        Cluster.CommandTimeout = TimeSpan.FromSeconds(5);
         await Cluster.StartAsync();
         var lease = await Cluster.TakeOnAsync(0, Key);
         await Cluster.Masters[0].FreezeAsync();

@@ -40,6 +40,9 @@ internal sealed class PausingCluster : IAsyncDisposable
 
     public TimeSpan ConfirmWindow { get; set; } = Patience / 2;
 
+    /// <summary>How long a call to Redis may take. Default: so long that a busy machine meets it.</summary>
+    public TimeSpan? CommandTimeout { get; set; }
+
     public OutgoingGrainCallFilterDelegate? ClientFilter { get; set; }
 
     /// <summary>Applies to the client and the silos. Default: none, whatever the test process compiles.</summary>
@@ -119,9 +122,9 @@ internal sealed class PausingCluster : IAsyncDisposable
             Patience);
         var peers = Hosts.Where(_ => AwaitsComparison)
             .Select(silo => Silos[silo].ServiceProvider.GetRequiredService<PeerSilos>());
+        await _cluster.InitializeClientAsync();
         await Poll.UntilAsync(
             () => peers.All(static silo => silo.Active.All(silo.SharesStoreWith)), "the compared stores", Patience);
-        await _cluster.InitializeClientAsync();
         Service = new(Client);
     }
 
@@ -225,7 +228,9 @@ internal sealed class PausingCluster : IAsyncDisposable
         else
         {
             var young = Masters.Count == 1 ? YoungMasters.Exclude : YoungMasters.Allow;
-            silo.Services.AddRedisLeaseStore(ReplaceableLockSilo.OptionsFor(Masters) with { YoungMasters = young });
+            var options = ReplaceableLockSilo.OptionsFor(Masters);
+            silo.Services.AddRedisLeaseStore(
+                options with { YoungMasters = young, CommandTimeout = CommandTimeout ?? options.CommandTimeout });
         }
     }
 
