@@ -130,6 +130,40 @@ public sealed class VerificationTests : GrainAndStandby
     }
 
     [Fact]
+    public void Expiry_OfTwoLoadedReaders_IsReportedForBoth()
+    {
+        Hold(Grain, Request(1, LockMode.Shared));
+        Hold(Grain, Request(2, LockMode.Shared));
+        Key.Run(Standby, static rig => rig.Acquire(3, wait: 60));
+
+        while (!Standby.Facts.Exists(static fact => fact.Kind == LockEventKind.Granted))
+        {
+            Assert.NotEqual(Decision.NoDeadline, Standby.Deadline);
+            Key.Now = Standby.Deadline;
+            Key.Run(Standby, static rig => rig.Expire());
+        }
+
+        Assert.Equal(2, Standby.Facts.Count(static fact => fact.Kind == LockEventKind.Expired));
+    }
+
+    [Fact]
+    public void Try_ToWriteThatArrivedBeforeAReadersWrite_IsRefusedByThatWrite()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Shared));
+        Key.Now += TimeSpan.FromSeconds(1);
+        Grain.Now = Key.Now;
+        Grain.Renew(lease);
+        Grain.Read(2);
+        Assert.Empty(Grain.Acquire(3));
+        Grain.AnswerFrom(Key.Store).Only(AnswerKind.Renewed);
+
+        var answers = Grain.AnswerFrom(Key.Store);
+
+        answers.To(2, AnswerKind.Granted);
+        answers.To(3, AnswerKind.Busy);
+    }
+
+    [Fact]
     public void Try_BehindALeaseThatItsClientMayCache_AsksAgainBeforeItIsRefused()
     {
         var rig = new Rig(manualStore: true, durable: true);
