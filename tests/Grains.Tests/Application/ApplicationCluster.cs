@@ -47,7 +47,10 @@ internal sealed class ApplicationCluster : IAsyncDisposable
 
     /// <param name="hostsLocks">For each silo, whether it calls <c>AddLockGrains</c>.</param>
     public static async Task<ApplicationCluster> StartAsync(
-        bool[] hostsLocks, Action<ISiloBuilder>? silo = null, Action<IClientBuilder>? client = null)
+        bool[] hostsLocks,
+        Action<ISiloBuilder>? silo = null,
+        Action<IClientBuilder>? client = null,
+        bool hasClient = true)
     {
         var cluster = new ApplicationCluster(silo, client);
         try
@@ -57,7 +60,7 @@ internal sealed class ApplicationCluster : IAsyncDisposable
                 await cluster.AddSiloAsync(hosts);
             }
 
-            await cluster._cluster.InitializeClientAsync();
+            await (hasClient ? cluster._cluster.InitializeClientAsync() : Task.CompletedTask);
             return cluster;
         }
         catch

@@ -18,7 +18,7 @@ internal static class SiloHost
             static (category, _) => category!.StartsWith("LockActors", StringComparison.Ordinal));
         builder.UseOrleans(silo =>
         {
-            silo.ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0);
+            silo.ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0).ConfigureServices(PatientCluster.BePatient);
             configure(membership is null
                 ? silo.UseDevelopmentClustering(new IPEndPoint(IPAddress.Loopback, port))
                 : silo.UseRedisClustering($"{membership.EndPoint},{PatientRedis.Words}"));

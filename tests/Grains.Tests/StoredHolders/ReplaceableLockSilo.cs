@@ -42,7 +42,7 @@ internal sealed class ReplaceableLockSilo : IAsyncDisposable
             _masters.Add(await RedisServer.StartAsync());
         }
 
-        _cluster = await ApplicationCluster.StartAsync([false, true], Configure);
+        _cluster = await ApplicationCluster.StartAsync([false, true], Configure, hasClient: false);
         Service = new(Grains);
         Locks = new(Service);
     }
