@@ -28,6 +28,9 @@ internal sealed class FakeRoutes : IRoutes
 
     public Func<Task<ClusterSurvey>> OnSurvey { get; set; } = static () => Task.FromResult(Healthy);
 
+    /// <summary>The pings of the ways that the routes miss.</summary>
+    public Func<Task>[] FurtherPings { get; set; } = [];
+
     public Func<string, SiloAddress> StandbyOf { get; set; } = static _ => Silos[1];
 
     /// <summary>The number of the route of each ping.</summary>
@@ -48,7 +51,7 @@ internal sealed class FakeRoutes : IRoutes
     public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue)
     {
         Suspects = [.. overdue];
-        return [];
+        return FurtherPings;
     }
 
     /// <summary>A grain as a route reaches it.</summary>

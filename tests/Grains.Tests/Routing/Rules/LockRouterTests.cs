@@ -160,6 +160,7 @@ public sealed class LockRouterTests
         await _rig.AnswerSurveyAsync(Healthy);
 
         await Assert.ThrowsAsync<SiloUnavailableException>(call.Soon);
+        Assert.Empty(_rig.Routes.Suspects);
     }
 
     [Fact]
@@ -348,6 +349,47 @@ public sealed class LockRouterTests
     }
 
     [Fact]
+    public async Task Detour_AfterALateAnswerOfAStandby_BeginsAgain()
+    {
+        await _rig.SurveyAsync(OneSilent);
+        var (call, sent) = (_rig.CallAsync(), await _rig.NextSentAsync());
+        await Task.Run(() => _rig.Clock.Advance(LockRequest.OverdueAfter));
+        await _rig.AnswerSurveyAsync(Healthy);
+        _ = Router.SurveyAsync();
+        await _rig.UntilSurveyingAsync();
+        _rig.Clock.Pause(TimeSpan.FromSeconds(1));
+        await AnswerAsync(call, sent);
+
+        await _rig.AnswerSurveyAsync(OneSilent);
+
+        Assert.NotNull(Router.Detour);
+    }
+
+    [Theory]
+    [InlineData(false, 700)]
+    [InlineData(true, 400)]
+    public async Task Surveys_BesideASlowGateway_PauseLongerUnlessCallsTakeADetour(bool isSilent, int pauseMs)
+    {
+        // The gateway misses the first ping of each survey, and answers the second after 300 ms.
+        var pings = 0;
+        _rig.Routes.OnPing = route =>
+        {
+            var misses = route == 1 && ++pings is 1 or 3;
+            _rig.Clock.Pause(TimeSpan.FromMilliseconds(route == 1 && pings is 2 or 4 ? 300 : 0));
+            return misses ? new TaskCompletionSource<bool>().Task : Task.FromResult(true);
+        };
+        await _rig.SurveyAsync(Healthy);
+        await _rig.SurveyAsync(isSilent ? OneSilent : Healthy);
+        var endedAt = _rig.Clock.Now;
+
+        _ = Router.SurveyAsync();
+        await _rig.UntilAsync(() => _rig.IsSurveying, TimeSpan.FromSeconds(1));
+
+        // The last step of a probe may pass before the pause begins.
+        Assert.InRange((_rig.Clock.Now - endedAt).TotalMilliseconds, pauseMs, pauseMs + 100);
+    }
+
+    [Fact]
     public async Task Detour_WhenTheSiloAnswersAgain_EndsWithItsSurveys()
     {
         var switches = 0;
@@ -417,6 +459,7 @@ public sealed class LockRouterTests
 
         _rig.Clock.Pause(LateAnswers.LongestDoubt);
         await _rig.AnswerSurveyAsync(WithoutStandbys);
+        Assert.Single(_rig.Log.All);
         await _rig.AnswerSurveyAsync(WithoutStandbys);
 
         Assert.Contains("because they are off", Assert.Single(_rig.Log.All), StringComparison.Ordinal);
@@ -433,6 +476,19 @@ public sealed class LockRouterTests
         await Router.RenewManyAsync(null!, [new() { Key = Key, LeaseId = default, Ttl = default }], null).Soon();
 
         Assert.Equal(Silos[1], Assert.Single(_rig.Routes.Batches).Target.Silo);
+    }
+
+    [Fact]
+    public async Task Batch_BesideASilentGateway_GoesToTheSiloOfItsLastRenewal()
+    {
+        _rig.Routes.OnSurvey = static () => Task.FromResult(Healthy);
+        _rig.Routes.FurtherPings = [FakePeer.Unreachable];
+        _ = Router.SurveyAsync();
+        await _rig.UntilAsync(() => Router.Detour is not null, SilenceProbe.Step);
+
+        await Router.RenewManyAsync(null!, [], Silos[2].ToParsableString()).Soon();
+
+        Assert.Equal(Silos[2], Assert.Single(_rig.Routes.Batches).Target.Silo);
     }
 
     private async Task AnswerAsync(Task<object> call, Sent sent, object? result = null)

@@ -38,6 +38,28 @@ public sealed class RouterPartsTests
     }
 
     [Fact]
+    public void Doubt_InALongSilence_BeginsWithItsFirstLateAnswer()
+    {
+        var answers = new LateAnswers(_clock);
+        answers.RaiseDoubt(isSilent: true);
+
+        AnswerAfter(answers, 5);
+
+        Assert.True(answers.RaiseDoubt(isSilent: true));
+    }
+
+    [Fact]
+    public void Turn_ThatIsGivenUpBeforeItBegins_MakesNoRoom()
+    {
+        var turns = new RepeatTurns();
+        var all = Enumerable.Range(0, RepeatTurns.AtOnce + 2).Select(_ => turns.Request()).ToList();
+
+        all[^1].Dispose();
+
+        Assert.False(all[^2].Begins.IsCompleted);
+    }
+
+    [Fact]
     public void Turn_ThatIsGivenUp_PassesToTheNextThatStillWaits()
     {
         var turns = new RepeatTurns();

@@ -116,14 +116,8 @@ internal sealed class RouterRig
         Assert.False(IsSurveying);
     }
 
-    private ValueTask<object> Send(Target target, int state)
-    {
-        var sent = new Sent(target, new());
-        _sent.Enqueue(sent);
-        return new(sent.Answer.Task);
-    }
-
-    private Task UntilAsync(Func<bool> condition, TimeSpan longestPause) => Poll.UntilAsync(
+    /// <summary>Waits for a condition, and skips each pause that is no longer than the given one.</summary>
+    public Task UntilAsync(Func<bool> condition, TimeSpan longestPause) => Poll.UntilAsync(
         async () =>
         {
             for (var turn = 0; turn < 3; turn++)
@@ -141,6 +135,13 @@ internal sealed class RouterRig
         },
         "the router's next step",
         Patience);
+
+    private ValueTask<object> Send(Target target, int state)
+    {
+        var sent = new Sent(target, new());
+        _sent.Enqueue(sent);
+        return new(sent.Answer.Task);
+    }
 
     public sealed record Sent(Target Target, TaskCompletionSource<object> Answer);
 }

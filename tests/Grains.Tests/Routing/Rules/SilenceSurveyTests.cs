@@ -29,6 +29,14 @@ public sealed class SilenceSurveyTests
     }
 
     [Fact]
+    public async Task Survey_WithASilentWayThatEveryRouteMisses_StartsADetour()
+    {
+        _routes.FurtherPings = [static () => Task.CompletedTask, FakePeer.Unreachable];
+
+        Assert.NotNull(await RunAsync());
+    }
+
+    [Fact]
     public async Task Survey_WithASlowGateway_StartsNoDetourAndLengthensTheInterval()
     {
         Delay(route: 1, milliseconds: 300);
@@ -47,6 +55,7 @@ public sealed class SilenceSurveyTests
         await RunAsync();
 
         Assert.Equal(Enumerable.Range(0, 16), _routes.Pings);
+        Assert.DoesNotContain(_survey.RandomRoutes, static route => ((FakePeer)route.Entry).WasToldOfSilence);
     }
 
     [Fact]
@@ -149,8 +158,10 @@ public sealed class SilenceSurveyTests
         _routes.Relay = relays;
         await RunAsync();
 
-        await RunAsync(await BeginDetourAsync());
+        var detour = await BeginDetourAsync();
+        Assert.Equal(checks, _routes.Located.Count);
 
+        await RunAsync(detour);
         Assert.Equal(checks, _routes.Located.Count);
     }
 

@@ -32,11 +32,17 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, 
 
     public bool ReachesStore { get; set; } = true;
 
+    public bool WasToldOfSilence { get; private set; }
+
     public bool RejectsComparison { get; set; }
 
     public static Task<bool> Unreachable() => Task.FromException<bool>(new SiloUnavailableException());
 
-    public Task<bool> PingAsync(bool wasSilent) => OnPing();
+    public Task<bool> PingAsync(bool wasSilent)
+    {
+        WasToldOfSilence |= wasSilent;
+        return OnPing();
+    }
 
     public Task<byte[]> RankActorsAsync(string[] keys) => Task.FromResult(Array.ConvertAll(keys, _ => Rank));
 
