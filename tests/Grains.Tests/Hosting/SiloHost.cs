@@ -18,7 +18,8 @@ internal static class SiloHost
             static (category, _) => category!.StartsWith("LockActors", StringComparison.Ordinal));
         builder.UseOrleans(silo =>
         {
-            silo.ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0).ConfigureServices(PatientCluster.BePatient);
+            silo.ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0);
+            PatientCluster.BePatient(silo.Services);
             configure(membership is null
                 ? silo.UseDevelopmentClustering(new IPEndPoint(IPAddress.Loopback, port))
                 : silo.UseRedisClustering($"{membership.EndPoint},{PatientRedis.Words}"));

@@ -1,5 +1,3 @@
-using LockActors.Actors;
-using LockActors.Monitoring;
 using LockActors.Redis.Redlock;
 using LockActors.TestKit;
 using static LockActors.Redis.VoterStatus;
