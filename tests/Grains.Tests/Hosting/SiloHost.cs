@@ -19,6 +19,7 @@ internal static class SiloHost
         builder.UseOrleans(silo =>
         {
             silo.ConfigureEndpoints(IPAddress.Loopback, port, gatewayPort: 0);
+            PatientCluster.BePatient(silo.Services);
             configure(membership is null
                 ? silo.UseDevelopmentClustering(new IPEndPoint(IPAddress.Loopback, port))
                 : silo.UseRedisClustering($"{membership.EndPoint},{PatientRedis.Words}"));

@@ -35,7 +35,7 @@ public sealed partial class GrainStorageTests
 
     /// <summary>A silo of an earlier release looks into the shared row alone.</summary>
     [Fact]
-    public async Task Locks_InOneRow_ExcludeEachOtherBesideEarlierReleases()
+    public async Task Locks_InOneRow_ExcludeEachOtherBesideHoldsInMemorys()
     {
         var silo = Silo(_folding, besideEarlier: true);
         await PlacedAsync(silo, LeaseId.New());
