@@ -1,9 +1,10 @@
+using System.ComponentModel;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
 
 /// <summary>Options for storing leases in one Redis or a Redlock quorum.</summary>
-public sealed partial record RedisLeaseOptions
+public sealed record RedisLeaseOptions
 {
     /// <summary>The maximum number of masters in a Redlock quorum: 15.</summary>
     public const int MaxMasters = 15;
@@ -58,6 +59,10 @@ public sealed partial record RedisLeaseOptions
     /// a memory limit and a <c>maxmemory-policy</c> other than <c>noeviction</c>. Held locks are still renewed, and a
     /// Redis that hides its policy is accepted with a warning. Default: false.</summary>
     public bool RequireNoEviction { get; set; }
+
+    /// <summary>Obsolete. It is accepted and ignored. Default: zero; range: 0 to 1 s.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public TimeSpan Linger { get; set; }
 
     /// <summary>Whether a process that has kept a lock of a quorum busy for 3 s leaves it free for 1.1 s if another
     /// process has asked for it. It applies to <c>UseRedis</c> and <see cref="RedisLocks"/>. Default: true.</summary>

@@ -1,27 +1,11 @@
-using System.ComponentModel;
-
 namespace LockActors.Contracts;
 
 public sealed partial record AcquireCall
 {
-    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
-    [Obsolete("Use Holder. A name makes no lock re-entrant; Scope does.")]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public string? Owner
-    {
-        get => Holder;
-        init => Holder = value;
-    }
-
     /// <summary>The owner name that silos of the first release use for re-entrancy: derived from <see cref="Scope"/>,
     /// or null. Older clients send the holder's name here.</summary>
     [Id(1)]
     internal string? ReentrantOwner { get; init; }
-
-    /// <summary>Accepted for clients of earlier releases, and ignored.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [Id(16)]
-    public bool MayLinger { get; init; }
 
     /// <summary>The <see cref="IClientBacklog.Id"/> of the caller's silo. It is 0 from release 0.10 on.</summary>
     [Id(20)]

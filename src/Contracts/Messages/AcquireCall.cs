@@ -20,6 +20,15 @@ public sealed partial record AcquireCall
     [Id(11)]
     public string? Holder { get; init; }
 
+    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
+    [Obsolete("Use Holder. A name makes no lock re-entrant; Scope does.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string? Owner
+    {
+        get => Holder;
+        init => Holder = value;
+    }
+
     /// <summary>The lock mode. Default: exclusive.</summary>
     [Id(2)]
     public LockMode Mode { get; init; }
@@ -83,6 +92,11 @@ public sealed partial record AcquireCall
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Id(15)]
     public bool MayKeep { get; init; }
+
+    /// <summary>Obsolete. It is accepted and ignored.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [Id(16)]
+    public bool MayLinger { get; init; }
 
     /// <summary>The number of semaphore permits to acquire. Default: 1.</summary>
     [Id(13)]

@@ -3,7 +3,7 @@ namespace LockActors.Contracts;
 /// <summary>A granted lease, as a lock grain sends it to its holder.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.GrantNotice")]
-public sealed partial record GrantNotice
+public sealed record GrantNotice
 {
     /// <summary>The lock key.</summary>
     [Id(0)]
@@ -43,6 +43,10 @@ public sealed partial record GrantNotice
     /// (<see cref="AcquireCall.MayKeep"/>), and no other client is waiting. Default: false.</summary>
     [Id(9)]
     public bool MayKeep { get; init; }
+
+    /// <summary>Obsolete. A silo leaves it at zero.</summary>
+    [Id(10)]
+    public TimeSpan KeepFor { get; init; }
 
     /// <summary>For a pushed grant, the <see cref="AcquireCall.WaitedFor"/> of the last call that the grain received.
     /// The grant was made after that call, so the holder counts <see cref="ValidFor"/> from before it sent that call.

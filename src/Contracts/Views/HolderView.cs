@@ -1,13 +1,24 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>The serializable form of <see cref="HolderSnapshot"/>, for grain calls.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.HolderView")]
-public sealed partial record HolderView
+public sealed record HolderView
 {
     /// <summary>The holder's name.</summary>
     [Id(0)]
     public string Name { get; init; } = "";
+
+    /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
+    [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string Owner
+    {
+        get => Name;
+        init => Name = value;
+    }
 
     /// <summary>The fencing token of the lease; the first one if it has a block of tokens.</summary>
     [Id(1)]

@@ -1,9 +1,11 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>The serializable form of <see cref="LockQuery"/>, for listing the locks of a silo.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.LockQueryView")]
-public sealed partial record LockQueryView
+public sealed record LockQueryView
 {
     /// <summary>Lists only keys that start with this prefix.</summary>
     [Id(0)]
@@ -24,6 +26,15 @@ public sealed partial record LockQueryView
     /// <summary>Lists only locks whose holder's name contains this text.</summary>
     [Id(4)]
     public string Holder { get; init; } = "";
+
+    /// <summary>Obsolete. The former name of <see cref="Holder"/>.</summary>
+    [Obsolete("Use Holder.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string Owner
+    {
+        get => Holder;
+        init => Holder = value;
+    }
 
     /// <summary>Lists only locks that have been held for at least this long.</summary>
     [Id(5)]

@@ -1,9 +1,11 @@
+using System.ComponentModel;
+
 namespace LockActors.Contracts;
 
 /// <summary>The serializable form of <see cref="WaiterSnapshot"/>, for grain calls.</summary>
 [GenerateSerializer, Immutable]
 [Alias("LockActors.WaiterView")]
-public sealed partial record WaiterView
+public sealed record WaiterView
 {
     /// <summary>The queue position, starting at 1.</summary>
     [Id(0)]
@@ -12,6 +14,15 @@ public sealed partial record WaiterView
     /// <summary>The waiter's name.</summary>
     [Id(1)]
     public string Name { get; init; } = "";
+
+    /// <summary>Obsolete. The former name of <see cref="Name"/>.</summary>
+    [Obsolete("Use Name.")]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string Owner
+    {
+        get => Name;
+        init => Name = value;
+    }
 
     /// <summary>How long the request has been waiting.</summary>
     [Id(2)]

@@ -1,11 +1,17 @@
+using System.ComponentModel;
+
 namespace LockActors.Grains;
 
 /// <summary>Options for storing leases in an Orleans grain storage.</summary>
-public sealed partial record GrainStorageOptions
+public sealed record GrainStorageOptions
 {
     /// <summary>The timeout of one storage call, after which its outcome counts as unknown. Default: 3 s; range: 50 ms
     /// to 30 s.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>Obsolete. It is accepted and ignored. Default: zero; range: 0 to 1 s.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public TimeSpan Linger { get; init; }
 
     /// <summary>Whether the storage accepts only the first of several concurrent inserts of a row. If it is false and
     /// versions are numbers, a new row is written twice, and the second write decides. Default: false, because the
