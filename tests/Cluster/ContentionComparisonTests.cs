@@ -1,4 +1,3 @@
-using LockActors.CallerSilo;
 using LockActors.Client.Http;
 using LockActors.Client.Orleans;
 using LockActors.Monitoring;
