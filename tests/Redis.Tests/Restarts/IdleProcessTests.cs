@@ -125,18 +125,29 @@ public sealed class IdleProcessTests : IAsyncLifetime
         await monitor.ProbeAsync(monitor.Periods.All[0]).Soon();
         await Poll.UntilAsync(
             () => monitor.Periods.All is [{ IsKnown: true }, { IsKnown: true }], "both shards", LockRequests.Patience);
-        await Task.WhenAll(cluster.Servers.Select(static server => server.AskAsync("CONFIG RESETSTAT")));
 
-        for (var poll = 0; poll < IdlePolls; poll++)
-        {
-            await Task.WhenAll(monitor.Periods.All.Select(static grace => grace.ProbeOnce(_ => Task.CompletedTask)));
-            _clock.Advance(6);
-        }
+        // The client library configures itself again until all nodes agree on the replica's role.
+        CommandCounts[] counts = [];
+        await Poll.UntilAsync(
+            async () => (counts = await CountPollsAsync())[2].Of("info") == 0,
+            "a minute without a question to the replica",
+            LockRequests.Patience);
 
-        var counts = await Task.WhenAll(cluster.Servers.Select(CommandCounts.ReadAsync));
         Assert.All(counts[..2], static master => Assert.InRange(master.Scripts, IdlePolls / 2, 2 * IdlePolls));
-        Assert.InRange(counts[2].Of("info"), 0, IdlePolls / 2);
         Assert.InRange(counts.Sum(static server => server.Of("cluster|nodes")), 0, IdlePolls);
+
+        async Task<CommandCounts[]> CountPollsAsync()
+        {
+            await Task.WhenAll(cluster.Servers.Select(static server => server.AskAsync("CONFIG RESETSTAT")));
+            for (var poll = 0; poll < IdlePolls; poll++)
+            {
+                _clock.Advance(6);
+                await Task.WhenAll(
+                    monitor.Periods.All.Select(static grace => grace.ProbeOnce(_ => Task.CompletedTask)));
+            }
+
+            return await Task.WhenAll(cluster.Servers.Select(CommandCounts.ReadAsync));
+        }
     }
 
     private async Task<LocalLockService> StartAsync(int masters, bool requiresNoEviction = false)

@@ -133,9 +133,9 @@ public sealed class SignInPageTests(Browser browser)
         await using var open = await OpenAsync(app, "reader");
         app.Clock.StepWall(LoginApp.SignInTime * 0.75);
 
-        // The page's own timers stand still, so that a busy machine does not make the reconnect late.
-        await open.Page.Clock.InstallAsync();
-        await open.Page.Clock.PauseAtAsync(app.Clock.GetUtcNow().UtcDateTime);
+        // The page's timers never fire, so that a busy machine does not make the reconnect late. Playwright's clock
+        // pauses only after a jump, which would time out a request that is under way.
+        await open.Page.EvaluateAsync("() => { window.setTimeout = () => 0; }");
         await open.Page.EvaluateAsync(
             "new MutationObserver(() => window.alarmed = true).observe(banner, { attributes: true })");
         var stream = open.Page.WaitForResponseAsync("**/v1/events*");
