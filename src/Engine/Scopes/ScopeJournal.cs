@@ -4,7 +4,8 @@ using System.Text;
 namespace LockActors.Engine;
 
 /// <summary>Formats and parses the <see cref="HolderJournal"/> of an exclusive lease with a re-entrancy scope, which
-/// lists the scope's holds. Every write is a snapshot.</summary>
+/// lists the scope's holds. Every write is a snapshot. A lease without a scope has one only once its holder is done.
+/// </summary>
 /// <remarks>Its version is the lease's last fencing token. A process that does not write the journal adds a token when
 /// it claims the lease, so the journal then no longer counts.
 /// <code>
@@ -37,16 +38,39 @@ internal static class ScopeJournal
         return new(null, text.Append(JournalFormat.Write([], [], commit)).ToString(), commit);
     }
 
+    /// <summary>Creates the journal of a lease without a scope, whose only hold is done. Every activation writes the
+    /// same version, so that no store refuses the write as outdated.</summary>
+    public static HolderJournal WriteDone(in StoreEffect write, TimeSpan now) =>
+        Write([(write.Request, HoldState.Done)], write with { Fence = write.Token, MoreTokens = 0 }, now);
+
+    /// <summary>Reads the holds that are done. A hold stays so, and an outdated journal therefore counts too.
+    /// </summary>
+    public static IEnumerable<RequestId> DoneHoldsOf(RestoredLease lease) =>
+        from hold in Parse(lease.Journal?.Text ?? "") ?? []
+        where hold.Value == HoldState.Done
+        select hold.Key;
+
     /// <summary>Reads the holds of a lease from its journal, or from those of several masters in a row.</summary>
     /// <returns>Null if the journal is missing, damaged or out of date.</returns>
-    public static OrderedDictionary<RequestId, HoldState>? Read(RestoredLease lease)
-    {
-        if (lease.Journal is not var (text, commit) || commit.UnknownFor > TimeSpan.Zero
-            || commit.Version != lease.Token.Value + lease.TokenBlock - 1)
-        {
-            return null;
-        }
+    public static OrderedDictionary<RequestId, HoldState>? Read(RestoredLease lease) =>
+        lease.Journal is var (text, commit) && commit.UnknownFor <= TimeSpan.Zero
+            && commit.Version == lease.Token.Value + lease.TokenBlock - 1
+            ? Parse(text)
+            : null;
 
+    /// <summary>Reads the holds of a lease. Without a journal, they are known only if it was never re-entered.
+    /// </summary>
+    /// <returns>Null if they are unknown.</returns>
+    public static OrderedDictionary<RequestId, HoldState>? HoldsOf(RestoredLease lease) =>
+        Read(lease) ?? (lease.IsReentered ? null : new() { [lease.Request] = HoldState.Held });
+
+    /// <summary>Adds a hold, or moves it on to a later state.</summary>
+    public static void Advance(
+        this OrderedDictionary<RequestId, HoldState> holds, RequestId request, HoldState state) =>
+        holds[request] = holds.TryGetValue(request, out var known) && known > state ? known : state;
+
+    private static OrderedDictionary<RequestId, HoldState>? Parse(string text)
+    {
         var holds = new OrderedDictionary<RequestId, HoldState>();
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
@@ -64,15 +88,4 @@ internal static class ScopeJournal
 
         return holds.Count > 0 ? holds : null;
     }
-
-    /// <summary>Reads the holds of a lease. Without a journal, they are known only if it was never re-entered.
-    /// </summary>
-    /// <returns>Null if they are unknown.</returns>
-    public static OrderedDictionary<RequestId, HoldState>? HoldsOf(RestoredLease lease) =>
-        Read(lease) ?? (lease.IsReentered ? null : new() { [lease.Request] = HoldState.Held });
-
-    /// <summary>Adds a hold, or moves it on to a later state.</summary>
-    public static void Advance(
-        this OrderedDictionary<RequestId, HoldState> holds, RequestId request, HoldState state) =>
-        holds[request] = holds.TryGetValue(request, out var known) && known > state ? known : state;
 }

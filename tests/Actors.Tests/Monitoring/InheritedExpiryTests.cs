@@ -123,6 +123,76 @@ public sealed class InheritedExpiryTests : IDisposable
         Assert.Equal(new LossCounts(0, 0, 0), LossesOf(_standby));
     }
 
+    /// <summary>The holder is done before the standby loads its lease, or while the waiter is already there.</summary>
+    [Theory]
+    [InlineData(false, 0.5)]
+    [InlineData(false, 10)]
+    [InlineData(true, 0.5)]
+    [InlineData(true, 10)]
+    public async Task Lease_WhoseHolderWasDone_IsNoLoss(bool hasScope, double doneAt)
+    {
+        var lease = await TakeAsync(LockMode.Exclusive, hasScope);
+        _clock.Advance(0.5);
+        _standby.OnSiloFailed();
+        var waiting = doneAt > 1 ? Wait(_standby, LockMode.Exclusive) : null;
+        _clock.Advance(doneAt - 0.5);
+
+        Assert.Equal(LetExpireOutcome.Noted, await _grantor.Get(Some.Key).LetExpireAsync(lease, null, default));
+        await GetAfterAsync(waiting ?? Wait(_standby, LockMode.Exclusive), Ttl + 3 - doneAt);
+
+        Assert.Equal(new LossCounts(0, 0, 0), LossesOf(_standby));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Lease_WhoseHolderWasDoneAtAStandby_IsNoLossAtTheNextSilo(bool hasScope)
+    {
+        var lease = await TakeAsync(LockMode.Exclusive, hasScope);
+        _clock.Advance(1);
+        await _standby.Get(Some.Key).LetExpireAsync(lease, null, default);
+        var next = NewTable();
+
+        await GetAfterAsync(Wait(next, LockMode.Exclusive), Ttl + 3);
+
+        Assert.Equal(new LossCounts(0, 0, 0), LossesOf(next));
+    }
+
+    /// <summary>Such a process records no holds, so the silo cannot tell whether those of a scope were done.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Lease_WhoseHolderWasDoneOutsideSilos_IsNoLossAtANewSilo(bool hasScope)
+    {
+        var outside = NewTable(leavesRecoveredLeases: true, recordsHolders: false);
+        var lease = await TakeAsync(LockMode.Exclusive, hasScope, outside);
+        _clock.Advance(1);
+        var silo = NewTable();
+        var waiting = Wait(silo, LockMode.Exclusive);
+        _clock.Advance(9);
+
+        await outside.Get(Some.Key).LetExpireAsync(lease, null, default);
+        await GetAfterAsync(waiting, Ttl);
+
+        Assert.Equal(new LossCounts(0, 0, 0), LossesOf(silo));
+    }
+
+    [Fact]
+    public async Task Lease_OfAScopeWithAHoldThatWasNotDone_IsCounted()
+    {
+        var outer = Request(LockMode.Exclusive, "holder") with { ReentrancyScope = ReentrancyScope.New() };
+        var actor = _grantor.Get(Some.Key);
+        var lease = (await actor.AcquireAsync(outer)).Grant!.LeaseId;
+        await actor.AcquireAsync(outer with { Id = RequestId.New() });
+        await actor.LetExpireAsync(lease, outer.Id, default);
+        _clock.Advance(1);
+        _standby.OnSiloFailed();
+
+        await GetAfterAsync(Wait(_standby, LockMode.Exclusive), Ttl + 2);
+
+        Assert.Equal(new LossCounts(1, 0, 0), LossesOf(_standby));
+    }
+
     /// <summary>Its process may let it expire on purpose, and counts a loss by itself.</summary>
     [Theory]
     [InlineData(false)]
@@ -153,8 +223,11 @@ public sealed class InheritedExpiryTests : IDisposable
 
     private static LossCounts LossesOf(ActorTable table) => table.Monitor.Overview([]).Losses;
 
-    private async Task<LeaseId> TakeAsync(LockMode mode) =>
-        (await _grantor.Get(Some.Key).AcquireAsync(Request(mode, "holder"))).Grant!.LeaseId;
+    private async Task<LeaseId> TakeAsync(LockMode mode, bool hasScope = false, ActorTable? table = null)
+    {
+        var request = Request(mode, "holder") with { ReentrancyScope = hasScope ? ReentrancyScope.New() : default };
+        return (await (table ?? _grantor).Get(Some.Key).AcquireAsync(request)).Grant!.LeaseId;
+    }
 
     private async Task GetAfterAsync(Task<AcquireReply> waiting, double seconds)
     {
@@ -162,12 +235,12 @@ public sealed class InheritedExpiryTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await waiting.Soon()).Outcome);
     }
 
-    private ActorTable NewTable(bool leavesRecoveredLeases = false)
+    private ActorTable NewTable(bool leavesRecoveredLeases = false, bool recordsHolders = true)
     {
         _tables.Add(new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
         {
             Service = 1,
-            RecordsHolders = true,
+            RecordsHolders = recordsHolders,
             LeavesRecoveredLeases = leavesRecoveredLeases,
         });
         return _tables[^1];

@@ -18,8 +18,6 @@ internal static class FenceRecordPatterns
     /// <summary>The mark after the request of a lease that has been re-entered.</summary>
     private const string Reentered = "%+";
 
-    private const string RequestWithAnyMark = "[%x+]+";
-    private const string Scope = "%x+";
     private const string ScopeOrNone = "%x*";
     private const string Holder = ".*";
 
@@ -41,6 +39,5 @@ internal static class FenceRecordPatterns
         ["RECORD_IS_ONLY_TOKENS"] = $"^{Last}|{First}|$",
         ["RECORD_HAS_TOKENS"] = $"^{Last}|{First}|",
         ["RECORD_IS_REENTERED"] = $"^{Last}|{First}|{Lease}|{Request}{Reentered}",
-        ["RECORD_HAS_SCOPE"] = $"^{Last}|{First}|{Lease}|{RequestWithAnyMark}|{Scope}|",
     };
 }

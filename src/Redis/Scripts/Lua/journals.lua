@@ -46,7 +46,7 @@ function journal_verbs()
     return code == true or code == PLACED_AGAIN or code == OTHERS_WAIT or code == JOINED or code == HAS_PERMITS
   end
 
-  -- Runs a verb that writes or extends the lease of a scope, and writes the journal if it succeeds. The verb checks the
+  -- Runs a verb that writes or extends an exclusive lease, and writes the journal if it succeeds. The verb checks the
   -- epoch. A journal that is left out, because its key is forbidden or moving, no longer has the version of the lease.
   local function write_holds(key, text, verb, lock, ...)
     local reply = verb(lock, ...)
@@ -108,7 +108,7 @@ function journal_verbs()
     end
   end
 
-  -- Returns the text and the remaining time of a scope's journal, or an empty list.
+  -- Returns the text and the remaining time of an exclusive lease's journal, or an empty list.
   function verbs.read_holds(lock, lease)
     local key = journal_key(lock, lease)
     local text = redis.pcall('GET', key)

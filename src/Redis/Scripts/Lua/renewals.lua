@@ -138,14 +138,14 @@ local function lease_verbs()
   end
 
   -- Returns the lock's value, its remaining time and the fence record. For shared leases it adds 1 or 0, for whether
-  -- they may have ended, and their journals. For a lease with a scope it adds 0 and its journal. It changes nothing.
+  -- they may have ended, and their journals. For an exclusive lease it adds 0 and its journal. It changes nothing.
   function verbs.load(lock, fence)
     local held = redis.pcall('GET', lock)
     if is_third_party(held) then held = '?' end
     local state = {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or ''}
     if held and string.find(held, 'SHARED_SUFFIX') then
       state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock)
-    elseif held and string.find(state[3], RECORD_HAS_SCOPE) then
+    elseif held and held ~= '?' then
       state[4], state[5] = 0, journal_verbs().read_holds(lock, held)
     end
     return state
