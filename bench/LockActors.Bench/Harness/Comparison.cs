@@ -7,6 +7,9 @@ namespace LockActors.Bench.Harness;
 /// system's processes stay from its first scenario until this object is disposed.</summary>
 internal sealed class Comparison(RunOptions options, CancellationToken cancellationToken) : IAsyncDisposable
 {
+    /// <summary>For how long a new process is measured.</summary>
+    public static readonly TimeSpan ColdTime = TimeSpan.FromSeconds(5);
+
     /// <summary>More than the 500 idle grains that a silo keeps. After so many new keys, a round deactivates as many
     /// grains as it activates.</summary>
     private const int LeadInPairsPerSilo = 750;
@@ -27,6 +30,24 @@ internal sealed class Comparison(RunOptions options, CancellationToken cancellat
                 var deployment = _deployments[contender];
                 await LeadInAsync(deployment, scenario);
                 rounds.Add(await Round.MeasureAsync(deployment, scenario, options.Duration));
+                Console.Error.WriteLine($"  round {number}: {Describe(rounds[^1])}");
+            }
+        }
+
+        return rounds.ToLookup(static round => round.Contender);
+    }
+
+    /// <summary>Measures the first seconds of new processes in each round, without a warm-up or a lead-in.</summary>
+    public async Task<ILookup<Contender, Round>> RunColdAsync(Scenario scenario, IReadOnlyList<Contender> contenders)
+    {
+        Console.Error.WriteLine($"{scenario.Name}, cold");
+        var rounds = new List<Round>();
+        for (var number = 1; number <= options.Rounds; number++)
+        {
+            foreach (var contender in contenders)
+            {
+                await using var deployment = await Deployment.StartAsync(contender, options.Server, cancellationToken);
+                rounds.Add(await Round.MeasureAsync(deployment, scenario, ColdTime));
                 Console.Error.WriteLine($"  round {number}: {Describe(rounds[^1])}");
             }
         }

@@ -21,14 +21,16 @@ internal sealed class GrainWork(RunOptions options, CancellationToken cancellati
         "64 grains in one silo hold each lock for 1 ms, with one Redis",
         Two,
         options.Scenarios,
-        NetworkDelay);
+        NetworkDelay,
+        withColdStart: true);
 
     public Task<Section> OrleansClientAsync() => MeasureAsync(
         "From an Orleans client",
         "64 tasks in an Orleans client hold each lock for 1 ms, with one server and one Redis",
         [Contender.DistributedLock, Contender.Orleans with { Name = "LockActors" }],
         options.Scenarios,
-        NetworkDelay);
+        NetworkDelay,
+        withColdStart: true);
 
     public Task<Section> OneSiloAsync() => MeasureAsync(
         "From grains",
@@ -67,7 +69,8 @@ internal sealed class GrainWork(RunOptions options, CancellationToken cancellati
         Contender[] contenders,
         IReadOnlyList<Scenario> scenarios,
         TimeSpan defaultDelay = default,
-        bool withCosts = false)
+        bool withCosts = false,
+        bool withColdStart = false)
     {
         var delay = options.RedisDelay ?? defaultDelay;
         var systems = Array.ConvertAll(WithRelease(contenders), system => system with { RedisDelay = delay });
@@ -88,6 +91,12 @@ internal sealed class GrainWork(RunOptions options, CancellationToken cancellati
                 var heaps = await Task.WhenAll(systems.Select(comparison.ReadHeapAsync));
                 table.AddCost("heap of the silo, MB", "N0", [.. heaps.Select(static bytes => bytes / 1e6)]);
             }
+        }
+
+        if (withColdStart && scenarios.Contains(NewKeys))
+        {
+            var cold = NewKeys with { Name = $"new keys, first {Comparison.ColdTime.TotalSeconds} s of a process" };
+            table.Add(cold, await comparison.RunColdAsync(NewKeys, systems));
         }
 
         var distance = delay > TimeSpan.Zero ? $"{delay.TotalMilliseconds} ms away" : "on loopback";
