@@ -85,6 +85,20 @@ public sealed class ManagedRedisTests : IAsyncLifetime
         Assert.Equal(2081, Assert.Single(findings, static one => one.Level > Info).EventId);
     }
 
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Check_WhereTheScriptsOfOneShardStayInTheirSlot_DoesNotRelyOnTheMarker(int limited)
+    {
+        var (_, address) = await StartClusterAsync(2, shard => shard == limited ? ScriptLimits.Serverless : new());
+        var store = _rig.Store(options => options with { Masters = [address], YoungMasters = YoungMasters.Exclude });
+
+        var findings = await CheckAsync(store);
+
+        Assert.Equal(2081, Assert.Single(findings, static one => one.Level > Info).EventId);
+        Assert.True(((RedisLeaseStore)store).Master.Check.HidesMarker);
+    }
+
     [RedisFact]
     public async Task Check_OfAClusterWithoutLimits_FindsThatScriptsReadTheMarker()
     {
@@ -151,11 +165,16 @@ public sealed class ManagedRedisTests : IAsyncLifetime
     private string Limit(RedisServer server, ScriptLimits limits) =>
         $"{Own(new ScriptLimitingRelay(server, limits)).EndPoint},{PatientRedis.Words}";
 
+    private Task<(RedisCluster Cluster, string Address)> StartClusterAsync(int shards, ScriptLimits limits) =>
+        StartClusterAsync(shards, _ => limits);
+
     /// <summary>Starts a cluster whose nodes announce the addresses of their proxies.</summary>
-    private async Task<(RedisCluster Cluster, string Address)> StartClusterAsync(int shards, ScriptLimits limits)
+    private async Task<(RedisCluster Cluster, string Address)> StartClusterAsync(
+        int shards, Func<int, ScriptLimits> limitsOf)
     {
         var cluster = Own(await RedisCluster.StartAsync(shards));
-        var proxies = cluster.Servers.Select(server => Own(new ScriptLimitingRelay(server, limits)).EndPoint).ToList();
+        var proxies = cluster.Servers
+            .Select((server, shard) => Own(new ScriptLimitingRelay(server, limitsOf(shard))).EndPoint).ToList();
         foreach (var (server, proxy) in cluster.Servers.Zip(proxies.Select(IPEndPoint.Parse)))
         {
             await server.AskAsync($"CONFIG SET cluster-announce-ip {proxy.Address} cluster-announce-port {proxy.Port}");

@@ -254,6 +254,29 @@ public sealed class StoreCheckTests
         Assert.Contains(cluster.Servers[2].EndPoint, warning.Message, StringComparison.Ordinal);
     }
 
+    [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task RequireNoEviction_WithAShardThatHasNeverAnswered_GrantsOnTheOtherOne()
+    {
+        // The remaining node must not notice the failure, or it would refuse every key.
+        await using var cluster = await RedisCluster.StartAsync(
+            2, new() { ExtraArguments = ["--cluster-node-timeout", "600000"] });
+        await using var rig = new RedisRig { Servers = [] };
+        Assert.Equal(0, await cluster.OwnerOfAsync("lock:a"));
+        await cluster.Servers[1].KillAsync();
+        var store = rig.Store(options => options with
+        {
+            Masters = [$"{cluster.ConnectionString},{PatientRedis.WordsIfRefused}"],
+            RequireNoEviction = true,
+        });
+
+        await rig.Service(store).TakeSoonAsync("a");
+
+        Assert.Contains(
+            await CheckAsync(store),
+            one => one.Level > Info && one.Message.Contains(cluster.Servers[1].EndPoint, StringComparison.Ordinal));
+    }
+
     [SkippableFact]
     public async Task ShardingProxy_IsLoggedAtConnect()
     {
