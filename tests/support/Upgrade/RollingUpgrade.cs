@@ -4,7 +4,8 @@ using LockActors.TestKit.Histories;
 namespace LockActors.Upgrade;
 
 /// <summary>Three silos and clients of both versions by every way in; then one silo after the other is
-/// replaced. A release that saves locks is then rolled back to, and upgraded again.</summary>
+/// replaced. A release that saves locks is then rolled back to, and upgraded again while silos of both versions
+/// pause.</summary>
 internal static class RollingUpgrade
 {
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
@@ -48,10 +49,13 @@ internal static class RollingUpgrade
 
             // The second upgrade meets lists of holders that the earlier release has not kept up to date.
             Build[] thereAndBack = from.SavesLocks ? [to, from] : [];
-            foreach (var build in thereAndBack.Concat(Enumerable.Repeat(to, rounds)))
+            var pauses = new SiloPauses();
+            foreach (var (round, build) in thereAndBack.Concat(Enumerable.Repeat(to, rounds)).Index())
             {
                 stages.Add(($"to {build.Name}", Now()));
-                replacements.AddRange(await ReplaceAsync(silos, build, stages[0].From, () => PresentAsync(build)));
+                var pausing = from.SavesLocks && round == thereAndBack.Length ? pauses : null;
+                replacements.AddRange(
+                    await ReplaceAsync(silos, build, stages[0].From, pausing, () => PresentAsync(build)));
                 stages.Add(($"of {build.Name}", Now()));
                 await Task.WhenAll(LoadAsync(), PresentAsync(build));
             }
@@ -67,6 +71,7 @@ internal static class RollingUpgrade
             return Tell(
                 stages,
                 replacements,
+                pauses,
                 [.. clients.SelectMany(static client => ClientLog.Read(client.Name, client.Process.Lines))],
                 from.SavesLocks
                     ? [.. clients.SelectMany(static client => ClientLog.ReadSaved(client.Process.Lines))]
@@ -111,14 +116,16 @@ internal static class RollingUpgrade
                 way.Build.Client, [way.Name, ways[(index + 1) % ways.Count].Name, .. way.Way]))));
     }
 
+    /// <param name="pauses">If it is given, the second silo pauses before and after its replacement.</param>
     /// <param name="afterLastStop">Runs as soon as only new silos are left.</param>
     /// <returns>When each replacement began, and when keys had found their new places.</returns>
     private static async Task<List<(TimeSpan From, TimeSpan Until)>> ReplaceAsync(
-        List<Silo> silos, Build to, TimeSpan began, Func<Task> afterLastStop)
+        List<Silo> silos, Build to, TimeSpan began, SiloPauses? pauses, Func<Task> afterLastStop)
     {
         var replacements = new List<(TimeSpan From, TimeSpan Until)>();
         foreach (var silo in silos)
         {
+            await PauseIfSecondAsync(silo);
             var start = Now();
             await silo.StopAsync();
             var stopped = Now();
@@ -128,9 +135,19 @@ internal static class RollingUpgrade
                 + $"ready as {to.Name} at {Since(Now())}.");
             await LoadAsync();
             replacements.Add((start, Now()));
+            await PauseIfSecondAsync(silo);
         }
 
         return replacements;
+
+        async Task PauseIfSecondAsync(Silo silo)
+        {
+            if (pauses is not null && silo == silos[1])
+            {
+                Console.WriteLine($"Silo 2, of {silo.Version}: paused at {Since(Now())}.");
+                await pauses.PauseAsync(silo);
+            }
+        }
 
         string Since(TimeSpan at) => $"{(at - began).TotalSeconds:0.0} s";
     }
@@ -138,16 +155,19 @@ internal static class RollingUpgrade
     private static bool Tell(
         IReadOnlyList<(string Name, TimeSpan From)> stages,
         IReadOnlyList<(TimeSpan From, TimeSpan Until)> replacements,
+        SiloPauses pauses,
         IReadOnlyCollection<Call> holds,
         IReadOnlyCollection<Call>? saved,
         IReadOnlyCollection<Silo> silos)
     {
-        var faults = HistoryChecker.Check(QueueTimes.Assume(holds, LongestRetry), new Promises
+        var findings = HistoryChecker.Check(QueueTimes.Assume(holds, LongestRetry), new Promises
         {
             Health = new(Warnings: [], Until: TimeSpan.MaxValue),
-            LongestIdle = (from, until) =>
-                replacements.Any(one => one.From <= until && one.Until >= from) ? LongestGap : LongestHandOff,
+            LongestIdle = (from, until) => pauses.Overlap(from, until) ? SiloPauses.Length + LongestGap
+                : replacements.Any(one => one.From <= until && one.Until >= from) ? LongestGap
+                : LongestHandOff,
         });
+        var faults = findings.Where(finding => !pauses.Excuse(finding)).ToList();
         var idle = HistoryChecker.LongestIdle(holds);
         Report.Write(stages, holds, faults);
         Console.WriteLine($"The longest time without service was {idle.TotalMilliseconds:0} ms.");

@@ -14,6 +14,8 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
 
     public int Port => _ports[0];
 
+    public string Version => _version;
+
     /// <summary>Whether the balancer may send it connections.</summary>
     public bool IsReady { get; private set; }
 
@@ -65,6 +67,13 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
         }
 
         _process = null;
+    }
+
+    public async Task PauseAsync(Func<Task> meanwhile)
+    {
+        await _process!.Process.FreezeAsync();
+        await meanwhile();
+        await _process.Process.ThawAsync();
     }
 
     public void Dispose() => _process?.Dispose();

@@ -7,9 +7,10 @@ namespace LockActors.UpgradeClient;
 /// others are taken and released all the time. Each hold is a line of times of the machine's monotonic clock.</summary>
 internal sealed class Load(ILockService service, string name, string next) : IDisposable
 {
+    public static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Wait = TimeSpan.FromSeconds(20);
+
     private const int SharedKeys = 3;
-    private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Wait = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan WholeUpgrade = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan Work = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(25);

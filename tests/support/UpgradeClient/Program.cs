@@ -5,8 +5,9 @@ using LockActors.Redis;
 using LockActors.UpgradeClient;
 
 // NAME NEXT http SERVER | NAME NEXT orleans MEMBERSHIP CLUSTER-ID: a client that loads a cluster while its silos are
-// replaced, from the first line that it reads to the line "end". After "go saving" it also saves locks, and each line
-// in between makes it resume released ones. It is compiled against releases too, so it uses only what they have.
+// replaced, from the first line that it reads to the line "end". After "go saving" it also saves and re-enters locks,
+// and each line in between makes it resume released ones. It is compiled against releases too, so it uses only what
+// they have.
 // silo REDIS CLUSTER-ID PORT GATEWAY-PORT [MASTERS YOUNG-MASTERS MAX-TTL]: an application's silo.
 // storage-silo, with the same arguments: one whose leases are in Redis grain storage. Only today's build has it.
 // hold REDIS CLUSTER-ID LOCKS | busy REDIS CLUSTER-ID LOCKS LONG-TTL: a client of it.
@@ -70,6 +71,7 @@ using var saving = new SavingLoad(connection.Service, args[0]);
 if (await go == "go saving")
 {
     work.Add(saving.RunAsync(end.Task));
+    work.Add(ReenteringLoad.RunAsync(connection.Service, end.Task));
     present = saving.PresentReleasedAsync;
 }
 #endif
