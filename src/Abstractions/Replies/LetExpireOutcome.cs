@@ -1,6 +1,6 @@
 namespace LockActors;
 
-/// <summary>The outcome of <see cref="ILockService.LetExpireAsync"/>. The lease is unchanged in every case.</summary>
+/// <summary>The outcome of <see cref="ILockService.LetExpireAsync"/>. The lease keeps its remaining time.</summary>
 public enum LetExpireOutcome
 {
     /// <summary>The service recorded that the hold is finished.</summary>

@@ -208,8 +208,9 @@ internal struct Lease
     };
 
     /// <summary>Creates one extension that serves all pending renewals, and keeps the time that is left.</summary>
+    /// <param name="isDone">Whether its holder is done, so that a claim protects no work and needs no margin.</param>
     public readonly StoreEffect Extension(
-        ReadOnlySpan<RenewalRequest> wanted, bool takesTokens, LockLimits limits, Moment now)
+        ReadOnlySpan<RenewalRequest> wanted, bool takesTokens, bool isDone, LockLimits limits, Moment now)
     {
         var ttl = Later(TimeSpan.FromMilliseconds(1), Left(now.Monotonic));
         foreach (var each in wanted)
@@ -234,7 +235,7 @@ internal struct Lease
                 : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
-            Ttl = IsUnclaimed ? ClaimMargin.AddTo(ttl, limits) : ttl,
+            Ttl = IsUnclaimed && !isDone ? ClaimMargin.AddTo(ttl, limits) : ttl,
 
             // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
             Longest = IsGrantedHere || Id.IsOfGroup ? longest : default,

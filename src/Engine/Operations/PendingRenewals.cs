@@ -79,7 +79,7 @@ internal struct PendingRenewals
         _calls.MarkAsked();
         var joining = next?.Request is { Limit: > 0 } request && holders.CountsPermits
             && holders.Permits.HasRoomFor(request) ? request : null;
-        return lease.Extension(_calls.All, sharesPermits, limits, now) with
+        return lease.Extension(_calls.All, sharesPermits, isDone: holders.Only?.IsDone == true, limits, now) with
         {
             Limit = joining?.Limit ?? holders.Limits.Current,
             MixesLimits = joining?.MixesLimits ?? holders.Limits.AllMix,

@@ -146,11 +146,12 @@ public sealed class InheritedExpiryTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Lease_WhoseHolderWasDoneAtAStandby_IsNoLossAtTheNextSilo(bool hasScope)
+    public async Task Lease_WhoseHolderWasDoneAtAStandby_LastsNoLongerAndIsNoLoss(bool hasScope)
     {
         var lease = await TakeAsync(LockMode.Exclusive, hasScope);
         _clock.Advance(1);
         await _standby.Get(Some.Key).LetExpireAsync(lease, null, default);
+        Assert.Equal(TimeSpan.FromSeconds(Ttl - 1), (await _store.LoadAsync(Some.Key)).Lease!.Left);
         var next = NewTable();
 
         await GetAfterAsync(Wait(next, LockMode.Exclusive), Ttl + 3);

@@ -66,6 +66,19 @@ public sealed class HolderRoundTripTests(RoundTripHosts hosts, ITestOutputHelper
     }
 
     [RedisTheory]
+    [MemberData(nameof(Exclusive))]
+    public async Task LetExpire_ThatIsRepeated_WritesOnce(HostKind host, StoreKind store, LockMode mode)
+    {
+        await BeginAsync(host, store, mode);
+        var lease = (await HoldAsync([Request(mode)]))[0];
+
+        await Run.RunAsync(Repeat((service, key, token) => service.LetExpireAsync(key, lease, null, token)));
+        await Run.DrainAsync();
+
+        AssertAtMost(writes: 1, reads: 0);
+    }
+
+    [RedisTheory]
     [MemberData(nameof(AllModes))]
     public async Task Revoke_ByEveryCaller_SharesCalls(HostKind host, StoreKind store, LockMode mode)
     {
