@@ -10,7 +10,7 @@
 # FROM, which may be "today", and one of today's build. --patch-kill also kills the silo that copies the leases.
 # Without one of these flags, it first runs eng/extensions.sh FROM.
 # A release with saved locks also gets semaphores, read locks and re-entered locks, and is first upgraded and rolled
-# back. During the next upgrade, one silo of each version pauses for 3 s.
+# back. During the next upgrade, a silo pauses for 3 s before and after its replacement, and at the end.
 # From the second round on, silos of today's build take the place of silos of today's build.
 # What is built of FROM stays in artifacts/upgrade/FROM; LOCKACTORS_RELEASE_BIN names the bin folder of a build
 # elsewhere. Logs and histories of the run are in artifacts/upgrade/FROM/run, or in LOCKACTORS_RUN_FOLDER.

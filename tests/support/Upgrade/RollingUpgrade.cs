@@ -116,7 +116,8 @@ internal static class RollingUpgrade
                 way.Build.Client, [way.Name, ways[(index + 1) % ways.Count].Name, .. way.Way]))));
     }
 
-    /// <param name="pauses">If it is given, the second silo pauses before and after its replacement.</param>
+    /// <param name="pauses">If it is given, the second silo pauses before and after its replacement, and at the end.
+    /// </param>
     /// <param name="afterLastStop">Runs as soon as only new silos are left.</param>
     /// <returns>When each replacement began, and when keys had found their new places.</returns>
     private static async Task<List<(TimeSpan From, TimeSpan Until)>> ReplaceAsync(
@@ -138,6 +139,7 @@ internal static class RollingUpgrade
             await PauseIfSecondAsync(silo);
         }
 
+        await PauseIfSecondAsync(silos[1]);
         return replacements;
 
         async Task PauseIfSecondAsync(Silo silo)
@@ -145,7 +147,7 @@ internal static class RollingUpgrade
             if (pauses is not null && silo == silos[1])
             {
                 Console.WriteLine($"Silo 2, of {silo.Version}: paused at {Since(Now())}.");
-                await pauses.PauseAsync(silo);
+                await pauses.PauseAsync(silo, silos);
             }
         }
 
@@ -168,6 +170,11 @@ internal static class RollingUpgrade
                 : LongestHandOff,
         });
         var faults = findings.Where(finding => !pauses.Excuse(finding)).ToList();
+        foreach (var excused in findings.Except(faults).CountBy(static finding => finding.Rule))
+        {
+            Console.WriteLine($"The pauses excuse {excused.Value} findings of the rule {excused.Key}.");
+        }
+
         var idle = HistoryChecker.LongestIdle(holds);
         Report.Write(stages, holds, faults);
         Console.WriteLine($"The longest time without service was {idle.TotalMilliseconds:0} ms.");
