@@ -219,7 +219,9 @@ public class LetExpireTests
         var next = new Rig(WithDelay, durable: true);
 
         Assert.Empty(next.LetExpire(First));
-        next.Load(left.Lease, left.Fence.Value).Only(AnswerKind.Noted);
+
+        // The write of the mark has no caller.
+        Array.FindAll(next.Load(left.Lease, left.Fence.Value), static each => !each.Call.IsNone).Only(AnswerKind.Noted);
         next.Renew(1).Only(AnswerKind.Renewed);
         next.Advance(60);
 

@@ -12,7 +12,7 @@ internal sealed class SiloPauses
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(5);
 
     /// <summary>Release 0.9, whose silos do not know the holds that a scope has made at a standby. They can refuse the
-    /// last release, and the lock then stays taken for its TTL.</summary>
+    /// last release, and the lock then stays held until it expires.</summary>
     private const string LosesHolds = "3b28013";
 
     private readonly List<(TimeSpan Start, bool MayLoseHolds)> _pauses = [];
