@@ -31,7 +31,8 @@ end
 -- The usual outcome of pass_on(), and with a fence that of release().
 local function try_release(lease, lock, wait_queue, fence, unshared)
   -- A shared lease also has the keys of shared-leases.lua and journals.lua.
-  local master = not fence and sub(lease, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX' and '{' .. lock .. '}:master'
+  local is_shared = sub(lease, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX'
+  local master = is_shared and not fence and '{' .. lock .. '}:master'
   local values = (fence or master) and try('MGET', lock, wait_queue, fence or master) or try('MGET', lock, wait_queue)
   if values[1] ~= lease or values[2] then return false end
   if fence then
@@ -40,10 +41,8 @@ local function try_release(lease, lock, wait_queue, fence, unshared)
     if not last or (last == first and 1 or last - first + 1) - unshared ~= 0 then return false end
   end
   if try('DEL', lock) ~= 1 then return false end
-  if master then
-    -- Any value but a replication id is an application's.
-    if values[3] and #values[3] == 40 and not string.find(values[3], '%X') then try('DEL', master) end
-    try('DEL', '{' .. lock .. '}:holders:' .. sub(lease, 1, 16))
-  end
+  -- Any value but a replication id is an application's.
+  if master and values[3] and #values[3] == 40 and not string.find(values[3], '%X') then try('DEL', master) end
+  if is_shared then try('DEL', '{' .. lock .. '}:holders:' .. sub(lease, 1, 16)) end
   return true
 end
