@@ -44,7 +44,9 @@ internal static class RollingUpgrade
             await Task.WhenAll(clients.Select(static client => client.Process.HearAsync("ready")));
             clients.ForEach(client => client.Process.Tell(from.SavesLocks ? "go saving" : "go"));
             List<(string Name, TimeSpan From)> stages = [($"silos of {from.Name}", Now())];
-            List<(TimeSpan From, TimeSpan Until)> replacements = [];
+
+            // At the start, as after a replacement, new processes must compile their code first.
+            List<(TimeSpan From, TimeSpan Until)> replacements = [(Now(), Now() + Steady)];
             await LoadAsync();
 
             // The second upgrade meets lists of holders that the earlier release has not kept up to date.
