@@ -55,8 +55,7 @@ internal sealed class HeldLocksUpgrade(string redis) : IDisposable
                 + $"started in {(Now() - stopped).TotalSeconds:0.0} s");
         }
 
-        using var timer = new PeriodicTimer(Aftermath);
-        await timer.WaitForNextTickAsync();
+        await RealTime.PassAsync(Aftermath);
         var lost = await CountLostAsync($"{Aftermath.TotalSeconds} s later");
         var lines = _silos.SelectMany(static silo => silo.Lines).ToList();
         await File.WriteAllLinesAsync("held-silos.log", lines);

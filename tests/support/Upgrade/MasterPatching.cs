@@ -65,7 +65,7 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         HashSet<string> touched = [];
 
         // An earlier release ignores the markers.
-        await PassAsync(isMixed ? maxTtl : TimeSpan.Zero);
+        await RealTime.PassAsync(isMixed ? maxTtl : TimeSpan.Zero);
         await StartSiloAsync(today, "CatchUp");
         await StartSiloAsync(other, isMixed ? "Exclude" : "CatchUp");
         string[] args = ["busy", membership.EndPoint, _clusterId, $"{Locks}", $"{maxTtl * 0.8}"];
@@ -74,7 +74,7 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
         Console.WriteLine(
             $"A client holds {Locks:N0} locks on silos of {today.Name} and {other.Name}, with {masters.Length} masters "
             + $"and a MaxTtl of {maxTtl}. Cores: {Environment.ProcessorCount}.");
-        await PassAsync(Aftermath);
+        await RealTime.PassAsync(Aftermath);
         await LockctlAsync("wait");
         await ReportAsync($"After {Aftermath.TotalSeconds} s without a restart");
         foreach (var (at, master) in masters.Index())
@@ -91,19 +91,13 @@ internal sealed class MasterPatching(RedisServer membership, RedisServer[] maste
             await ReportAsync($"Master {at + 1}: {await voting}lockctl wait took {waited.TotalSeconds:0.0} s");
         }
 
-        await PassAsync(Aftermath);
+        await RealTime.PassAsync(Aftermath);
         var (lost, failed) = await ReportAsync(
             $"{Aftermath.TotalSeconds} s later, and after a renewal of every lock", question: "renew");
         await File.WriteAllLinesAsync("patch.log", [.. _silos.SelectMany(static silo => silo.Lines), .. _client.Lines]);
         touched.UnionWith(await ForeignKeys.FindProblemsAsync(foreign));
         Console.WriteLine(string.Join('\n', touched.Prepend($"{touched.Count} foreign keys were changed or copied.")));
         return lost == 0 && failed == 0 && touched.Count == 0;
-    }
-
-    private static async Task PassAsync(TimeSpan span)
-    {
-        using var timer = new PeriodicTimer(span + TimeSpan.FromMilliseconds(1));
-        await timer.WaitForNextTickAsync();
     }
 
     /// <summary>Polls rarely, to leave the processors to the silos.</summary>

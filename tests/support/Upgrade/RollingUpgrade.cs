@@ -190,11 +190,7 @@ internal static class RollingUpgrade
     }
 
     /// <summary>The clients go on for a while.</summary>
-    private static async Task LoadAsync()
-    {
-        using var timer = new PeriodicTimer(Steady);
-        await timer.WaitForNextTickAsync();
-    }
+    private static Task LoadAsync() => RealTime.PassAsync(Steady);
 
     /// <summary>As the clients count.</summary>
     private static TimeSpan Now() => TimeProvider.System.Monotonic();

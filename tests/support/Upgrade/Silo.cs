@@ -10,11 +10,10 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
     private readonly int[] _ports = FreePorts.Find(3);
     private ChildProcess? _process;
-    private string _version = "";
 
     public int Port => _ports[0];
 
-    public string Version => _version;
+    public string Version { get; private set; } = "";
 
     /// <summary>Whether the balancer may send it connections.</summary>
     public bool IsReady { get; private set; }
@@ -28,7 +27,7 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
 
     public async Task StartAsync(Build build)
     {
-        _version = build.Name;
+        Version = build.Name;
         _process = new ChildProcess(Build.Start(
             build.Silo,
             [
@@ -37,7 +36,7 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
                 "--store", "redis", "--redis", redis,
             ]));
         await Poll.UntilAsync(
-            AnswersReadyAsync, () => $"a silo of {_version}:\n{string.Join('\n', _process.Lines)}",
+            AnswersReadyAsync, () => $"a silo of {Version}:\n{string.Join('\n', _process.Lines)}",
             ChildProcess.Patience);
         IsReady = true;
     }
@@ -52,16 +51,16 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
         IsReady = false;
         if (process.Process.ExitCode != 0)
         {
-            Errors.Add($"a silo of {_version} ended with exit code {process.Process.ExitCode}");
+            Errors.Add($"a silo of {Version} ended with exit code {process.Process.ExitCode}");
         }
 
         var lines = process.Lines;
-        await File.AppendAllLinesAsync($"silo-{Port}-{_version}.log", lines);
+        await File.AppendAllLinesAsync($"silo-{Port}-{Version}.log", lines);
         for (var i = 0; i < lines.Length; i++)
         {
             if (IsError(lines[i]))
             {
-                var text = $"a silo of {_version} logged {string.Join(' ', lines.Skip(i).Take(4).Select(Trim))}";
+                var text = $"a silo of {Version} logged {string.Join(' ', lines.Skip(i).Take(4).Select(Trim))}";
                 (lines[i].Contains(": LockActors.", StringComparison.Ordinal) ? Errors : Remarks).Add(text);
             }
         }
@@ -69,10 +68,10 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
         _process = null;
     }
 
-    public async Task PauseAsync(Func<Task> meanwhile)
+    public async Task PauseAsync(TimeSpan length)
     {
         await _process!.Process.FreezeAsync();
-        await meanwhile();
+        await RealTime.PassAsync(length);
         await _process.Process.ThawAsync();
     }
 
@@ -88,7 +87,7 @@ internal sealed partial class Silo(string redis, string clusterId) : IDisposable
         if (_process!.HasEnded)
         {
             throw new InvalidOperationException(
-                $"A silo of {_version} ended at its start:\n{string.Join('\n', _process.Lines)}");
+                $"A silo of {Version} ended at its start:\n{string.Join('\n', _process.Lines)}");
         }
 
         try

@@ -11,8 +11,8 @@ internal sealed class SiloPauses
     /// <summary>How long after a pause its waiters have to return to their grains.</summary>
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(5);
 
-    /// <summary>Release 0.9, whose silos do not know the holds that a scope has made at a standby. They can refuse the
-    /// last release, and the lock then stays held until it expires.</summary>
+    /// <summary>Release 0.9, whose silos do not know the holds that a scope has made at a standby. They can refuse a
+    /// re-entry or the last release, report the lock as lost, or keep it held until it expires.</summary>
     private const string LosesHolds = "3b28013";
 
     private readonly List<(TimeSpan Start, bool MayLoseHolds)> _pauses = [];
@@ -21,8 +21,8 @@ internal sealed class SiloPauses
     public async Task PauseAsync(Silo silo, IEnumerable<Silo> cluster)
     {
         _pauses.Add((TimeProvider.System.Monotonic(), cluster.Any(static each => each.Version == LosesHolds)));
-        await silo.PauseAsync(() => PassAsync(Length));
-        await PassAsync(Recovery);
+        await silo.PauseAsync(Length);
+        await RealTime.PassAsync(Recovery);
     }
 
     public bool Overlap(TimeSpan from, TimeSpan until) =>
@@ -39,10 +39,4 @@ internal sealed class SiloPauses
 
     private static bool Overlaps(TimeSpan start, TimeSpan from, TimeSpan until) =>
         start <= until && start + Length + Recovery >= from;
-
-    private static async Task PassAsync(TimeSpan span)
-    {
-        using var timer = new PeriodicTimer(span);
-        await timer.WaitForNextTickAsync();
-    }
 }
