@@ -135,9 +135,9 @@ public sealed partial class OrleansLockService
         var (result, _) = await _transport.CallAsync(
             release.Call with { MayRunTwice = IdentifiesHold(hold) }, key, cancellationToken);
         var reply = release.ReplyOf(result);
-        return isOfLockClient
-            ? reply
-            : await reply.SettleAsync(OrleansRelease.Patience, _time, cancellationToken).ConfigureAwait(false);
+        return reply.IsLeaseUnknown && !isOfLockClient
+            ? await release.SettleAsync(reply, _transport.GrainOf(key), _time, cancellationToken).ConfigureAwait(false)
+            : reply;
     }
 
     /// <inheritdoc/>

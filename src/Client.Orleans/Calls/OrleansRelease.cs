@@ -7,24 +7,41 @@ namespace LockActors.Client.Orleans;
 internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
 {
     /// <summary>How long a caller without a timeout of its own waits for that silo.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private Task<ReleaseResult>? _firstAttempt;
+
+    /// <summary>For how long standbys had served when the call was sent; null if no silo was silent.</summary>
+    private TimeSpan? _silence;
 
     public LockCall<ILockGrain, OrleansRelease, ReleaseResult> Call =>
         new(static (grain, it) => it.SendAsync(grain), this)
         {
             OnRetriedElsewhere = static (it, late) => it._firstAttempt ??= late,
+            OnDetour = static (it, detour) =>
+                it._silence = detour.Cluster is { UsesStandbys: true, Silent: not [] } ? detour.Age : null,
         };
 
     /// <param name="result">The answer to the last attempt, or null if there is none.</param>
     public ReleaseReply ReplyOf(ReleaseResult? result)
     {
         var reply = result is null ? new(ReleaseOutcome.Unavailable) : Read(result);
-        return reply.IsLeaseUnknown && _firstAttempt is { } first
-            ? reply with { EarlierAttempt = ReadAsync(first).Observed() }
-            : reply;
+        return reply.IsLeaseUnknown && _firstAttempt is { } first ? WithEarlierAttempt(reply, first) : reply;
     }
+
+    /// <summary>Waits for the silent silo after a reply that has found no lease. The call may itself be a retry, such
+    /// as that of an HTTP client, so if it has made no attempt there, it asks the lock's grain now.</summary>
+    /// <remarks>An earlier attempt has run before the silence began, so the wait counts from then. Later in a long
+    /// silence, the release of a lost lease does not wait.</remarks>
+    public ValueTask<ReleaseReply> SettleAsync(
+        ReleaseReply reply, ILockGrain grain, TimeProvider time, CancellationToken cancellationToken) =>
+        reply.EarlierAttempt is null && _silence is { } silence && silence < Patience
+            ? WithEarlierAttempt(reply, SendAsync(grain).AsTask())
+                .SettleAsync(Patience - silence, time, cancellationToken)
+            : reply.SettleAsync(Patience, time, cancellationToken);
+
+    private static ReleaseReply WithEarlierAttempt(ReleaseReply reply, Task<ReleaseResult> attempt) =>
+        reply with { EarlierAttempt = ReadAsync(attempt).Observed() };
 
     private static ReleaseReply Read(ReleaseResult result) => new(result.Outcome, result.Reason, result.HoldsLeft)
     {

@@ -7,10 +7,13 @@ namespace LockActors.Client.Orleans;
 internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider time)
 {
     private readonly KeyLocations _locations = new(keys => route.Entry.LocateAsync(keys), time);
+    private readonly TimeSpan _begun = time.Monotonic();
 
     public IRoute Route => route;
 
     public ClusterSurvey Cluster => cluster;
+
+    public TimeSpan Age => time.Monotonic() - _begun;
 
     /// <summary>Whether more calls have been unanswered than are repeated at once.</summary>
     public bool HasBacklog { get; set; }

@@ -17,8 +17,12 @@ internal readonly record struct LockCall<TGrain, TState, T>(Func<TGrain, TState,
     /// <summary>Gets the late answer of each call that was repeated.</summary>
     public Action<TState, Task<T>>? OnRetriedElsewhere { get; init; }
 
+    /// <summary>Gets each detour that the call takes.</summary>
+    public Action<TState, Detour>? OnDetour { get; init; }
+
     public Task<T> SendAsync(Detour detour, LockKey key, CallingGrain caller)
     {
+        OnDetour?.Invoke(State, detour);
         var call = this;
         return detour.CallAsync<TGrain, T>(key, grain => call.Send(grain, call.State), caller);
     }

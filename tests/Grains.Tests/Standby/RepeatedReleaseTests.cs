@@ -60,6 +60,37 @@ public sealed class RepeatedReleaseTests : IAsyncLifetime
         Assert.Equal(new(ReleaseOutcome.Released), await release.WaitAsync(Patience));
     }
 
+    /// <summary>This is how a lock server sees the retry of an HTTP client.</summary>
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive, false)]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Semaphore, false)]
+    [InlineData(LockMode.Exclusive, true)]
+    public async Task Release_ThatItsCallerRepeats_ReturnsWhatThePausedSiloHasFound(LockMode mode, bool isRevoked)
+    {
+        using var service = await StartAsync();
+
+        var repeat = await RepeatAsync(async key =>
+        {
+            var lease = (await service.AcquireAsync(key, Request(mode))).Grant!.LeaseId;
+            if (isRevoked)
+            {
+                await service.RevokeAsync(key);
+            }
+
+            _ = service.ReleaseAsync(key, lease).AsTask().Observed();
+            await Cluster.UntilSwitchedAsync();
+            return await service.ReleaseAsync(key, lease);
+        });
+        _lateAnswer.SetResult();
+        await Cluster.ResumeAsync();
+
+        var reply = await repeat.WaitAsync(Patience);
+        Assert.Equal(
+            isRevoked ? (ReleaseOutcome.NotHeld, false) : (ReleaseOutcome.Released, true),
+            (reply.Outcome, reply.IsRepeated));
+    }
+
     [RedisFact]
     public async Task Dispose_OfAHandle_DoesNotWaitForThePausedSilo()
     {
