@@ -112,6 +112,14 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 
     private static Task<bool> PingAsync(IRoute route) => route.Entry.PingAsync(wasSilent: false).Observed();
 
+    /// <summary>Returns the pings for a route's probe. An open ping is the first of them, because a second one would
+    /// only queue behind it.</summary>
+    private static Func<Task> ContinuePinging(IRoute route, Task sent)
+    {
+        var open = sent.IsCompleted ? null : sent;
+        return () => Interlocked.Exchange(ref open, null) ?? PingAsync(route);
+    }
+
     private static bool ShowsNoStandbys(IRoute route, Task<bool> ping) =>
         ping.Exception?.InnerException is TypeLoadException
         || (!route.Relays && ping is { IsCompletedSuccessfully: true, Result: false });
@@ -193,7 +201,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
             if (answer.IsCompletedSuccessfully)
             {
                 var unanswered = pings.Where(static ping => !ping.Answer.IsCompletedSuccessfully)
-                    .Select(static ping => (Func<Task>)(() => PingAsync(ping.Route)));
+                    .Select(static ping => ContinuePinging(ping.Route, ping.Answer));
                 var probes = unanswered.Concat(routes.PingsBeside([.. _overdue])).Select(ProbeOf);
                 return (pings.Find(ping => ping.Answer == answer).Route, [.. probes]);
             }

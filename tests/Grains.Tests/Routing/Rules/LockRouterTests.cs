@@ -370,14 +370,16 @@ public sealed class LockRouterTests
     [InlineData(true, 400)]
     public async Task Surveys_BesideASlowGateway_PauseLongerUnlessCallsTakeADetour(bool isSilent, int pauseMs)
     {
-        // The gateway misses the first ping of each survey, and answers the second after 300 ms.
+        // In the first two surveys, the gateway answers after 300 ms.
         var pings = 0;
-        _rig.Routes.OnPing = route =>
-        {
-            var misses = route == 1 && ++pings is 1 or 3;
-            _rig.Clock.Pause(TimeSpan.FromMilliseconds(route == 1 && pings is 2 or 4 ? 300 : 0));
-            return misses ? new TaskCompletionSource<bool>().Task : Task.FromResult(true);
-        };
+        _rig.Routes.FurtherPings =
+        [
+            () =>
+            {
+                _rig.Clock.Pause(TimeSpan.FromMilliseconds(++pings <= 2 ? 300 : 0));
+                return Task.CompletedTask;
+            },
+        ];
         await _rig.SurveyAsync(Healthy);
         await _rig.SurveyAsync(isSilent ? OneSilent : Healthy);
         var endedAt = _rig.Clock.Now;

@@ -47,6 +47,21 @@ public sealed class SilenceSurveyTests
         Assert.Equal(TimeSpan.FromMilliseconds(700), _survey.Interval);
     }
 
+    /// <summary>After a rollback, each ping that a gateway cannot read delays the client's other calls.</summary>
+    [Fact]
+    public async Task Survey_WhoseRoutesAnswerLate_PingsEachOfThemOnce()
+    {
+        _routes.OnPing = async route =>
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(route % 2 * 300), _clock).ConfigureAwait(false);
+            return route % 2 == 0 ? true : throw new TypeLoadException();
+        };
+
+        Assert.Null(await RunAsync());
+
+        Assert.Equal([1, 3, 5, 7, 9, 11, 13, 15], _routes.Pings.Where(static route => route % 2 == 1));
+    }
+
     [Fact]
     public async Task Survey_WhoseEntryMayNotServeButRelays_PingsEveryRoute()
     {
