@@ -189,10 +189,9 @@ public sealed partial class OrleansLockService
         ArgumentNullException.ThrowIfNull(note);
         try
         {
-            // Without a token, a second revoke would end the next holder's lease.
-            var answer = _transport.SendAsync(
-                key, grain => grain.RevokeAsync(token?.Value, note.By, note.Reason), mayRunTwice: token is not null);
-            return await answer.AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
+            var revoke = new OrleansRevoke(token, note);
+            var answer = revoke.SettleAsync(_transport.SendAsync(key, revoke.Call).AsTask(), _time);
+            return await answer.Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (GrainCallErrors.IsTransient(error, cancellationToken))
         {

@@ -7,7 +7,7 @@ namespace LockActors.Client.Orleans;
 internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
 {
     /// <summary>How long a caller without a timeout of its own waits for that silo.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private Task<ReleaseResult>? _firstAttempt;
 

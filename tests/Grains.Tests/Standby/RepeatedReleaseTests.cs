@@ -6,13 +6,15 @@ using static LockActors.Grains.Tests.PausingCluster;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>A silo runs a release and pauses before it answers, so that its standby finds no lease.</summary>
+/// <summary>A silo runs a release or a revoke and pauses before it answers, so that its standby finds no lease.
+/// </summary>
 [Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RepeatedReleaseTests : IAsyncLifetime
 {
     private TaskCompletionSource _lateAnswer = new();
     private TaskCompletionSource _standbyAnswer = new();
-    private bool _pausesAtRelease;
+    private string _pausingMethod = nameof(ILockGrain.ReleaseAsync);
+    private bool _pausesAtNextCall;
 
     private PausingCluster Cluster { get; } = new();
 
@@ -91,6 +93,29 @@ public sealed class RepeatedReleaseTests : IAsyncLifetime
             (reply.Outcome, reply.IsRepeated));
     }
 
+    [RedisTheory]
+    [InlineData(false, RevokeOutcome.Revoked)]
+    [InlineData(true, RevokeOutcome.NotHeld)]
+    public async Task Revoke_WithAToken_ReturnsWhatThePausedSiloHasFound(bool isReleased, RevokeOutcome outcome)
+    {
+        _pausingMethod = nameof(ILockGrain.RevokeAsync);
+        using var service = await StartAsync();
+
+        var revoke = await RepeatAsync(async key =>
+        {
+            var grant = (await service.AcquireAsync(key, Request())).Grant!;
+            if (isReleased)
+            {
+                await service.ReleaseAsync(key, grant.LeaseId);
+            }
+
+            return await service.RevokeAsync(key, grant.Token);
+        });
+        _lateAnswer.SetResult();
+
+        Assert.Equal(outcome, await revoke.WaitAsync(Patience));
+    }
+
     [RedisFact]
     public async Task Dispose_OfAHandle_DoesNotWaitForThePausedSilo()
     {
@@ -126,7 +151,7 @@ public sealed class RepeatedReleaseTests : IAsyncLifetime
                 await Cluster.ResumeAsync();
                 LockKey key = $"{Guid.NewGuid()}";
                 await Cluster.Service.ReleaseAsync(key, await Cluster.TakeOnAsync(0, key));
-                (_lateAnswer, _standbyAnswer, _pausesAtRelease) = (new(), new(), true);
+                (_lateAnswer, _standbyAnswer, _pausesAtNextCall) = (new(), new(), true);
                 work = use(key);
                 await _standbyAnswer.Task.WaitAsync(Patience / 10)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -140,12 +165,12 @@ public sealed class RepeatedReleaseTests : IAsyncLifetime
     private async Task FilterAsync(IOutgoingGrainCallContext call)
     {
         await call.Invoke();
-        if (call.MethodName != nameof(ILockGrain.ReleaseAsync))
+        if (call.MethodName != _pausingMethod)
         {
             return;
         }
 
-        if (Interlocked.Exchange(ref _pausesAtRelease, false))
+        if (Interlocked.Exchange(ref _pausesAtNextCall, false))
         {
             Cluster.Pause();
             await _lateAnswer.Task;
