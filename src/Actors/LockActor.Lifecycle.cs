@@ -23,6 +23,9 @@ public sealed partial class LockActor
     private bool _isOver;
     private bool _hasRun;
 
+    /// <summary>Whether the store may have lost the lease after the actor has left.</summary>
+    private bool _hasSeenLoss;
+
     /// <summary>Whether the lock is held, may be held or has waiters, as far as this actor knows.</summary>
     public bool IsInUse()
     {
@@ -264,10 +267,47 @@ public sealed partial class LockActor
     /// nothing, and forwards each call to its successor or answers <c>Unavailable</c>.</summary>
     public bool IsOver => Volatile.Read(ref _isOver);
 
+    /// <summary>Whether the actor restores its lease after a data loss even after it has left.</summary>
+    internal bool KeepsRestoring
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <inheritdoc cref="LockMachine.Restores"/>
+    internal bool Restores(FencingToken token)
+    {
+        lock (_turn)
+        {
+            return (!_isOver || KeepsRestoring) && _machine.Restores(token, _table.Time.Monotonic());
+        }
+    }
+
+    /// <summary>Carries out the decisions of an actor that has left. It only reads and rewrites a lease that may be
+    /// lost: its callers have been answered, and every other change is up to the next owner.</summary>
+    private void CarryOutRestore_NeedsTurn(Decision decision)
+    {
+        var effect = decision.Effect;
+        decision.Return();
+        if (effect.Verb != StoreVerb.None)
+        {
+            _hasSeenLoss |= _machine.MayHaveLostLease;
+            var restores = _hasSeenLoss && effect.Verb is StoreVerb.Load or StoreVerb.Extend;
+            AwaitStore_NeedsTurn(restores ? CallStore_NeedsTurn(effect) : new(StoreReply.Failed));
+        }
+    }
+
     /// <summary>Confines a violated invariant to this actor. Its open calls get an unknown outcome, and the next call
     /// reaches a new actor, which loads the key from the lease store.</summary>
     private void Fault_NeedsTurn(Exception error)
     {
+        if (_isOver && KeepsRestoring)
+        {
+            KeepsRestoring = false;
+            _table.Coordinator?.OnActorFailed();
+            _table.Monitor.RecordFault(Key, error);
+        }
+
         if (_isOver)
         {
             return;

@@ -36,7 +36,7 @@ public sealed partial class LockActor
         {
             lock (_turn)
             {
-                return !_isOver && _machine.MayHaveLostLease;
+                return (!_isOver || KeepsRestoring) && _machine.MayHaveLostLease;
             }
         }
     }
@@ -74,6 +74,7 @@ public sealed partial class LockActor
     {
         try
         {
+            _table.Coordinator?.OnWriting(effect.Ttl);
             if (effect.Verb is StoreVerb.Place or StoreVerb.Replace
                 && _table.GrantGuard?.MayGrantAsync() is { } mayGrant
                 && !(mayGrant.IsCompletedSuccessfully && mayGrant.Result))
@@ -98,9 +99,26 @@ public sealed partial class LockActor
 
     private async ValueTask<StoreReply> LoadFromStoreAsync()
     {
+        var coordinator = _table.Coordinator;
+        var settledLosses = coordinator?.SettledLosses ?? 0;
         var state = await _table.Store.LoadAsync(Key).ConfigureAwait(false);
+        if (coordinator is not null && state.IsKnown && LacksLeaseOfCaller(state)
+            && await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false))
+        {
+            // The caller must not be told that it has lost a lease which is about to come back.
+            state = StoredState.Unanswered("the lease store may have lost data, which not every silo has restored yet");
+        }
+
         _loaded = state.IsKnown ? new(state) : null;
         return state.IsKnown ? StoreReply.Done : StoreReply.Unanswered(state.Cause);
+    }
+
+    private bool LacksLeaseOfCaller(in StoredState state)
+    {
+        lock (_turn)
+        {
+            return _machine.LacksLeaseOfCaller(state.Leases);
+        }
     }
 
     private Decision ApplyReply_NeedsTurn(in StoreReply reply, Moment now)
@@ -158,7 +176,7 @@ public sealed partial class LockActor
     {
         lock (_turn)
         {
-            Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0);
+            Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0, isForRestore: true);
         }
     }
 
@@ -169,7 +187,7 @@ public sealed partial class LockActor
         {
             if (_machine is { MayHaveLostLease: true, IsChanging: false })
             {
-                Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0);
+                Run_NeedsTurn(static (machine, _, now) => machine.Reclaim(now), 0, isForRestore: true);
             }
         }
     }
@@ -218,7 +236,10 @@ public sealed partial class LockActor
             }
 
             _isHandlingReply = true;
-            Run_NeedsTurn(static (_, it, now) => it.Actor.ApplyReply_NeedsTurn(it.reply, now), (Actor: this, reply));
+            Run_NeedsTurn(
+                static (_, it, now) => it.Actor.ApplyReply_NeedsTurn(it.reply, now),
+                (Actor: this, reply),
+                isForRestore: true);
             if (_machine.HasMetOverlongKey)
             {
                 _recorder.CheckRemainingTime(_table.Monitor, Key, reply.Refusal.HeldFor, _table.Limits);

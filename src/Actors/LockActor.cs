@@ -148,9 +148,11 @@ public sealed partial class LockActor : IDeadlineOwner
     }
 
     /// <summary>Runs a command of the state machine within the current turn.</summary>
-    private void Run_NeedsTurn<TState>(Func<LockMachine, TState, Moment, Decision> command, TState state)
+    /// <param name="isForRestore">Whether an actor that <see cref="KeepsRestoring"/> runs it too.</param>
+    private void Run_NeedsTurn<TState>(
+        Func<LockMachine, TState, Moment, Decision> command, TState state, bool isForRestore = false)
     {
-        if (_isOver)
+        if (_isOver && !(isForRestore && KeepsRestoring))
         {
             return;
         }
@@ -166,6 +168,12 @@ public sealed partial class LockActor : IDeadlineOwner
             }
 
             var now = Now();
+            if (_isOver)
+            {
+                CarryOutRestore_NeedsTurn(command(_machine, state, now));
+                return;
+            }
+
             _recorder.ChargeWaits(_table, Key, _machine, now);
             CarryOut_NeedsTurn(command(_machine, state, now));
         }

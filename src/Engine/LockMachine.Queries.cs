@@ -62,6 +62,27 @@ public sealed partial class LockMachine
     /// <summary>When a migrated lease expires that has not been loaded yet, or long ago if there is none.</summary>
     internal TimeSpan UnloadedLeaseUntil => _loader.Migration?.LeaseUntil ?? LongAgo;
 
+    /// <summary>Whether <see cref="Reclaim"/> would restore a lease with this fencing token or a later one.</summary>
+    internal bool Restores(FencingToken token, TimeSpan now) => _lease.IsHeld
+        ? _lease.Origin != LeaseOrigin.Recovered && _lease.Token >= token && _lease.Deadline > now
+        : _loader.Migration?.LeaseAt(now)?.Token >= token;
+
+    /// <summary>Whether a call that waits for the load in flight names a lease that is neither known here nor among the
+    /// loaded ones.</summary>
+    internal bool LacksLeaseOfCaller(RestoredLease[] loaded)
+    {
+        foreach (var load in _loader.Migration is null ? _loader.Requests.Asked : [])
+        {
+            if (!load.Holder.IsNone && _holders.Find(load.Holder) is null
+                && !Array.Exists(loaded, load.IncludesHolder))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);
 

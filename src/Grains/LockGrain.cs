@@ -95,7 +95,7 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
             // Orleans does not deactivate an activation that it has abandoned, so the actor is removed here.
             if (Silo.Table.Store.IsDurable && Find() is { } unused)
             {
-                await Silo.Table.LeaveAsync(unused, cancellationToken);
+                await Silo.Table.HandOverAsync(unused, cancellationToken);
             }
 
             cancellationToken.ThrowIfCancellationRequested();
@@ -119,7 +119,7 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
             return;
         }
 
-        _left = await Silo.Table.LeaveAsync(actor, cancellationToken);
+        _left = await Silo.Table.HandOverAsync(actor, cancellationToken);
         if (_left is not null && others.Count > 0 && (!isStopping || Silo.Migrations.Admits(_left)))
         {
             MoveTo(others[Random.Shared.Next(others.Count)]);

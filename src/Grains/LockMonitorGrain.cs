@@ -61,7 +61,7 @@ internal sealed class LockMonitorGrain(IGrainContext context, ILocalSiloDetails 
         cluster = cluster with
         {
             Members = [cluster.Members[0] with { IsStandbyReady = whyNot is null, WhyNoStandby = whyNot }],
-            Findings = services.WithMismatches(cluster.Findings),
+            Findings = services.WithClusterFindings(cluster.Findings),
         };
         return JsonSerializer.SerializeToUtf8Bytes(cluster, MonitorJson.Default.LockCluster);
     }

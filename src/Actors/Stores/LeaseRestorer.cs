@@ -3,7 +3,8 @@ namespace LockActors.Actors;
 /// <summary>Makes every actor rewrite its lease after the store may have lost data, and repeats the writes that fail.
 /// If one batch does not restore everything, it extends the store's grace period until it has finished.</summary>
 /// <remarks>Without batches, that extension would wait behind all the writes.</remarks>
-internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, TimeProvider time) : IDataLossListener
+internal sealed class LeaseRestorer(ActorIndex index, FormerOwners former, IHasGracePeriod? store, TimeProvider time)
+    : IDataLossListener
 {
     /// <summary>All leases at once would time out, and would delay the extension of the grace period.</summary>
     public const int BatchSize = 2048;
@@ -18,10 +19,14 @@ internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, Ti
     private static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(1);
 
     private int _currentRun;
+    private int _finishedRun;
 
     /// <summary>Whether there is any actor. The actor of a free key counts too, because it repeats its last release.
     /// </summary>
-    public bool HasDataToRestore => index.Count > 0;
+    public bool HasDataToRestore => index.Count > 0 || !former.IsEmpty;
+
+    /// <summary>Whether the leases have been rewritten since the last report of a data loss.</summary>
+    public bool HasFinished => Volatile.Read(ref _finishedRun) == Volatile.Read(ref _currentRun);
 
     /// <summary>Starts a run in the background, which supersedes any earlier one.</summary>
     public void Start() => ThreadPool.UnsafeQueueUserWorkItem(
@@ -37,11 +42,18 @@ internal sealed class LeaseRestorer(ActorIndex index, IHasGracePeriod? store, Ti
         IDisposable? extension = null;
         try
         {
-            var missing = await RewriteAsync(index.All(), static actor => actor.Reclaim()).ConfigureAwait(false);
+            // An actor becomes a former owner before it leaves the index, so this order misses none.
+            var actors = index.All().Concat(former.All());
+            var missing = await RewriteAsync(actors, static actor => actor.Reclaim()).ConfigureAwait(false);
             while (missing.Count > 0 && time.Monotonic() < giveUpAt)
             {
                 extension ??= store?.ExtendGracePeriod();
                 missing = await RewriteAsync(missing, static actor => actor.RetryReclaim()).ConfigureAwait(false);
+            }
+
+            if (run == Volatile.Read(ref _currentRun))
+            {
+                Volatile.Write(ref _finishedRun, run);
             }
         }
         finally

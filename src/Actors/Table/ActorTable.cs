@@ -45,7 +45,7 @@ internal sealed class ActorTable : IDisposable
         Gate = store.IsDurable ? new(time, AcquireGate.StoreStallTimeout) : null;
         Renewals = new(time);
         MigratedLeases = new(time);
-        _restorer = new LeaseRestorer(Index, store.Find<IHasGracePeriod>(), time);
+        _restorer = new LeaseRestorer(Index, FormerOwners, store.Find<IHasGracePeriod>(), time);
         store.MayHaveForgotten += _restorer.Start;
         _refresher = new LeaseRefresher(Index, time);
         Recalls = store.Find<ILeaseRecallChannel>();
@@ -96,6 +96,14 @@ internal sealed class ActorTable : IDisposable
 
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }
+
+    /// <summary>Null unless the actors belong to a silo, and the store has a grace period.</summary>
+    public IRestoreCoordinator? Coordinator { get; set; }
+
+    public FormerOwners FormerOwners { get; } = new();
+
+    /// <inheritdoc cref="LeaseRestorer.HasFinished"/>
+    public bool HasRestoredLeases => _restorer.HasFinished;
 
     /// <summary>The key prefixes of locks that are meant to be held for a long time. The gauges for the longest hold
     /// and wait ignore them.</summary>
@@ -256,6 +264,29 @@ internal sealed class ActorTable : IDisposable
         return left;
     }
 
+    /// <summary>Like <see cref="LeaveAsync"/>, but the actor restores its lease until the next owner has claimed it.
+    /// </summary>
+    public async Task<LeftKey?> HandOverAsync(LockActor actor, CancellationToken cancellationToken)
+    {
+        if (Coordinator is not { } coordinator)
+        {
+            return await LeaveAsync(actor, cancellationToken).ConfigureAwait(false);
+        }
+
+        FormerOwners.Add(actor);
+        var left = await LeaveAsync(actor, cancellationToken).ConfigureAwait(false);
+        if (left?.Lease is { } lease && actor.Restores(lease.Token))
+        {
+            coordinator.OnHandedOver(actor, left);
+        }
+        else
+        {
+            FormerOwners.Remove(actor);
+        }
+
+        return left;
+    }
+
     /// <summary>Makes all actors stop granting, and flush their pending removals to the lease store.</summary>
     /// <returns>A task that completes when the store has made the changes, or after 2 s.</returns>
     public Task DrainAsync() => Task.WhenAll(_actors.Values.Select(static actor => actor.DrainAsync()));
@@ -306,6 +337,7 @@ internal sealed class ActorTable : IDisposable
     public void Replace(LockActor broken)
     {
         _fence.Raise(broken.Floor);
+        Coordinator?.OnActorFailed();
         var fresh = new LockActor(broken.Key, this) { Activation = broken.Activation };
 
         // Without a durable store, the new actor cannot know whether a lease is still valid, so it waits.

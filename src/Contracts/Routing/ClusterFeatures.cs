@@ -19,7 +19,11 @@ internal sealed partial class ClusterFeatures
 
     private static readonly GrainInterfaceType RouterInterface = new(ISiloRouterGrain.InterfaceType);
 
+    private static readonly GrainInterfaceType RestoreInterface = new(ISiloRestoreGrain.InterfaceType);
+
     private static readonly ConditionalWeakTable<ClusterManifest, ClusterFeatures> ByManifest = [];
+
+    private readonly SiloAddress[] _restorers;
 
     private ClusterFeatures(ClusterManifest cluster)
     {
@@ -29,6 +33,7 @@ internal sealed partial class ClusterFeatures
         Standbys = Where(static silo => silo.Grains.ContainsKey(LockGrainTypes.StandbyType));
         Routers = Where(static silo => silo.Interfaces.ContainsKey(RouterInterface));
         Callers = Where(static silo => silo.Interfaces.ContainsKey(LockInterface));
+        _restorers = Where(static silo => silo.Interfaces.ContainsKey(RestoreInterface));
         CanRelay = Hosts.Length > 0 && !Hosts.Union(Callers).Except(Routers).Any();
         _outdated = FindOutdatedSilos(cluster);
 
@@ -63,4 +68,7 @@ internal sealed partial class ClusterFeatures
 
     /// <summary>Whether a silo is known to have an <see cref="ISiloRouterGrain"/>.</summary>
     public bool HasRouter(SiloAddress silo) => Hosts.Contains(silo) && Routers.Contains(silo);
+
+    /// <summary>Whether a silo is known to have an <see cref="ISiloRestoreGrain"/>.</summary>
+    public bool CoordinatesRestores(SiloAddress silo) => Hosts.Contains(silo) && _restorers.Contains(silo);
 }

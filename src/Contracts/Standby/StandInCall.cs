@@ -27,10 +27,12 @@ internal abstract class StandInCall(IGrainCallContext call, GrainId? source) : I
 
     public Response? Response { get => call.Response; set => call.Response = value; }
 
-    /// <summary>Whether a call only finds the way for other calls. Filters do not see it: it belongs to no caller, and
-    /// a slow filter must not make its silo silent. It neither reads nor changes a lock.</summary>
+    /// <summary>Whether a call only finds the way for other calls, or protects the leases of the cluster. Filters do
+    /// not see it: it belongs to no caller, and a slow filter must not make its silo silent. It neither grants nor ends
+    /// a lock.</summary>
     public static bool IsForRouting(IGrainCallContext call) =>
         call.Request.GetInterfaceType() == typeof(ISiloRouterGrain)
+        || call.Request.GetInterfaceType() == typeof(ISiloRestoreGrain)
         || (call.Request.GetInterfaceType() == typeof(ISiloStandbyGrain)
             && call.MethodName is nameof(ISiloStandbyGrain.PingAsync) or nameof(ISiloStandbyGrain.FindSilentSilosAsync)
                 or nameof(ISiloStandbyGrain.LocateAsync) or nameof(ISiloStandbyGrain.RankActorsAsync));

@@ -34,7 +34,12 @@ internal sealed class LoadRequest
     /// </summary>
     public RestoredLease? OfHolder(uint service) => Array.Find(Others, found => found.Lease is var lease
         && (!lease.IsOfGroup || lease.Service == service)
-        && (IsAboutRequest || (lease.IsOfGroup ? Holder.IsIn(lease) : Holder == lease)));
+        && (IsAboutRequest || IncludesHolder(found)));
+
+    /// <summary>Whether a stored lease is that of <see cref="Holder"/>, or the shared lease that it has joined.
+    /// </summary>
+    public bool IncludesHolder(RestoredLease found) =>
+        found.Lease.IsOfGroup ? Holder.IsIn(found.Lease) : Holder == found.Lease;
 
     /// <summary>Finds the longest lease in <see cref="Others"/>, if <see cref="Token"/> is null or belongs to
     /// it.</summary>

@@ -116,6 +116,17 @@ internal static partial class GrainLog
         EventName = nameof(RuntimePingUnsupported))]
     public static partial void RuntimePingUnsupported(this ILogger log);
 
+    [LoggerMessage(1037, LogLevel.Warning,
+        "Redis may have lost leases that only their holders know, because {Reason}. No lock is granted until {Until:u} "
+        + "at the latest, when those leases have expired.",
+        EventName = nameof(GracePeriodProlonged))]
+    public static partial void GracePeriodProlonged(this ILogger log, string reason, DateTimeOffset until);
+
+    [LoggerMessage(1038, LogLevel.Information,
+        "Every lease that Redis may have lost is restored or has expired, so this silo ends the grace period.",
+        EventName = nameof(GracePeriodProlongedNoMore))]
+    public static partial void GracePeriodProlongedNoMore(this ILogger log);
+
     [LoggerMessage(1026, LogLevel.Warning, "{Problem}", EventName = nameof(DurationMisread))]
     public static partial void DurationMisread(this ILogger log, string problem);
 

@@ -75,6 +75,9 @@ internal sealed class LockGrainServices : IDisposable
     /// <summary>The lock actors of this silo.</summary>
     public ActorTable Table { get; }
 
+    /// <summary>Null if the store has no grace period, or the silo has not started.</summary>
+    public RestoreCoordinator? Restores => Table.Coordinator as RestoreCoordinator;
+
     /// <summary>The <see cref="AcquireCall.Ask"/> of the latest calls that a standby has served. After a pause, such a
     /// call can arrive later than the call that detaches it.</summary>
     public RecentlyCountedIds<long> ServedElsewhere { get; } = new();
@@ -111,13 +114,17 @@ internal sealed class LockGrainServices : IDisposable
     public async ValueTask<IReadOnlyList<StoreFinding>?> ReadFindingsAsync(CancellationToken cancellationToken)
     {
         var findings = await Table.Store.ReadStoreFindingsAsync(cancellationToken).ConfigureAwait(false);
-        findings = WithMismatches(findings);
+        findings = WithClusterFindings(findings);
         return _watch?.Finding is { } membership ? [membership, .. findings ?? []] : findings;
     }
 
-    /// <summary>Adds an error for each silo that uses another store to the findings of the store.</summary>
-    public IReadOnlyList<StoreFinding>? WithMismatches(IReadOnlyList<StoreFinding>? findings) =>
-        _mismatches?.Findings is { Count: > 0 } mismatches ? [.. mismatches, .. findings ?? []] : findings;
+    /// <summary>Adds to the findings of the store each silo that uses another one, and each prolonged grace period.
+    /// </summary>
+    public IReadOnlyList<StoreFinding>? WithClusterFindings(IReadOnlyList<StoreFinding>? findings)
+    {
+        StoreFinding[] ofCluster = [.. _mismatches?.Findings ?? [], .. Restores?.Findings ?? []];
+        return ofCluster is [] ? findings : [.. ofCluster, .. findings ?? []];
+    }
 
     /// <summary>The other active silos that host lock grains, to which a grain can migrate. There are none if leases
     /// are in memory.</summary>

@@ -19,6 +19,11 @@ internal sealed class CrashedSilos(IServiceProvider services)
     public IEnumerable<SiloAddress> Blocked =>
         _blockedUntil.Where(static one => Time.Monotonic() < one.Value).Select(static one => one.Key);
 
+    /// <summary>Whether another silo cast the last vote against a dead one. A silo that shuts down casts it itself.
+    /// </summary>
+    public static bool WasDeclaredDead(MembershipEntry silo) =>
+        silo.SuspectTimes is [.., var last] && !last.Item1.Equals(silo.SiloAddress);
+
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(CrashedSilos), ServiceLifecycleStage.ApplicationServices, StartAsync);
 
@@ -50,7 +55,7 @@ internal sealed class CrashedSilos(IServiceProvider services)
     private async Task BlockIfDeclaredDeadAsync(SiloAddress silo)
     {
         var rows = await services.GetRequiredService<IMembershipTable>().ReadRowAsync(silo).ConfigureAwait(false);
-        if (rows.TryGet(silo)?.Item1.SuspectTimes is [.., var last] && !last.Item1.Equals(silo))
+        if (rows.TryGet(silo)?.Item1 is { } row && WasDeclaredDead(row))
         {
             Block(silo);
         }

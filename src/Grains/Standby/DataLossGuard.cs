@@ -81,15 +81,8 @@ internal sealed class DataLossGuard(IServiceProvider services)
             return false;
         }
 
-        var answers = Task.WhenAll(peers.Active.Select(CanRestoreAsync));
+        var answers = Task.WhenAll(peers.Active.Select(peers.CanRestoreAsync));
         await ((Task)answers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return answers.IsCompletedSuccessfully && !(await answers.ConfigureAwait(false)).Contains(false);
-
-        async Task<bool> CanRestoreAsync(SiloAddress other)
-        {
-            await peers.PingAsync(other).ConfigureAwait(false);
-            return !peers.Features.HasRouter(other)
-                || await peers.ReachesStoreAsync(other, mustRead: true).ConfigureAwait(false);
-        }
     }
 }

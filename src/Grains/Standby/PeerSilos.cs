@@ -76,6 +76,27 @@ internal sealed class PeerSilos(
     public async Task<bool> ReachesStoreAsync(SiloAddress other, bool mustRead) =>
         await references.ServiceOn<ISiloRouterGrain>(other).ReachesStoreAsync(mustRead).ConfigureAwait(false);
 
+    /// <summary>Whether a silo reaches its store, as far as it can be asked. The call fails if it is silent.</summary>
+    public async Task<bool> CanRestoreAsync(SiloAddress other)
+    {
+        await PingAsync(other).ConfigureAwait(false);
+        return !Features.HasRouter(other) || await ReachesStoreAsync(other, mustRead: true).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether Orleans' runtime on a silo answers. A call filter's rejection is an answer.</summary>
+    public async Task<bool> IsRunningAsync(SiloAddress other)
+    {
+        try
+        {
+            await runtimePing.SendAsync(other).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception error)
+        {
+            return !GrainCallErrors.IsOutage(error);
+        }
+    }
+
     public async Task<T> CallAsync<T>(SiloAddress other, Func<ISiloStandbyGrain, Task<T>> call) =>
         await call(references.ServiceOn<ISiloStandbyGrain>(other)).ConfigureAwait(false);
 

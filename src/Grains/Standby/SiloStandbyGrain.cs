@@ -5,9 +5,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>The routing and standby service of a silo. It also stands in for its renewal, index and monitor grains,
-/// which cannot be found while a part of the grain directory is silent. Unlike a renewal grain, it can be called on a
-/// chosen silo, so it also takes the renewals of that silo's locks.</summary>
+/// <summary>The routing, standby and restore service of a silo. It also stands in for its renewal, index and monitor
+/// grains, which cannot be found while a part of the grain directory is silent. Unlike a renewal grain, it can be
+/// called on a chosen silo, so it also takes the renewals of that silo's locks.</summary>
 internal abstract class SiloStandbyGrain(
     IGrainContext context,
     LockGrainServices silo,
@@ -15,8 +15,8 @@ internal abstract class SiloStandbyGrain(
     PeerSilos peers,
     CallRelay relay,
     StoreReach store)
-    : IGrainBase, ISiloStandbyGrain, ISiloRouterGrain, ILockRenewalGrain, ILockIndexGrain, ILockMonitorGrain, IStandIn,
-        IDisposable
+    : IGrainBase, ISiloStandbyGrain, ISiloRouterGrain, ISiloRestoreGrain, ILockRenewalGrain, ILockIndexGrain,
+        ILockMonitorGrain, IStandIn, IDisposable
 {
     private readonly IdleDeactivator _deactivator = new(context);
 
@@ -29,6 +29,15 @@ internal abstract class SiloStandbyGrain(
     private LockIndexGrain Index => field ??= new(context, Details, silo);
 
     private LockMonitorGrain Monitor => field ??= new(context, Details, silo);
+
+    /// <summary>Orleans ignores a placement hint for a silo that is not active, and another silo then gets the call.
+    /// </summary>
+    private bool IsOnSiloOfKey => context.GrainId.Key.ToString() == peers.Self.ToParsableString();
+
+    /// <summary>Null if the store has no grace period.</summary>
+    private RestoreCoordinator? Restores => IsOnSiloOfKey
+        ? silo.Restores
+        : throw new SiloUnavailableException("The call has reached another silo than the one that it names.");
 
     public object CreateOriginal(IGrainContext original) => original.GrainId.Type.ToString() switch
     {
@@ -80,10 +89,21 @@ internal abstract class SiloStandbyGrain(
     public Task<bool> ReachesStoreAsync(bool mustRead) => store.CheckAsync(mustRead);
 
     public async Task<LeaseSighting?> FindTestLeaseAsync(string key, Guid leaseId) =>
-        key.StartsWith(LockKey.SiloProbePrefix, StringComparison.Ordinal)
-        && context.GrainId.Key.ToString() == peers.Self.ToParsableString()
+        key.StartsWith(LockKey.SiloProbePrefix, StringComparison.Ordinal) && IsOnSiloOfKey
             ? await SharedStoreProbe.FindAsync(silo.Table.Store, LockKey.Parse(key), LeaseId.FromBits(leaseId))
             : null;
+
+    public Task TakeReportAsync(LeaseReport report)
+    {
+        Restores?.TakeReport(report);
+        return Task.CompletedTask;
+    }
+
+    public async Task<LeaseReport?> ReportIfRestoredAsync(string serverId) =>
+        Restores is { } restores ? await restores.ReportIfRestoredAsync(serverId) : new(peers.Self);
+
+    public async Task<bool[]> ClaimAsync(HandedOverLease[] leases) =>
+        Restores is { } restores ? await restores.HandOvers.ClaimAsync(leases) : new bool[leases.Length];
 
     public Task<SiloAddress[]> LocateAsync(string[] keys) => new KeyLocator(silo, peers, actors).LocateAsync(keys);
 

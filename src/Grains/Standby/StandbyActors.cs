@@ -71,7 +71,7 @@ internal sealed class StandbyActors(
 
     /// <summary>An already confirmed holder, whose lease the grain can claim without side effects; none if there is no
     /// such holder.</summary>
-    private static LeaseId ConfirmedHolderOf(LeftKey? left) => left switch
+    public static LeaseId ConfirmedHolderOf(LeftKey? left) => left switch
     {
         { Lease.Lease.IsOfGroup: false, ConfirmWithin: null } => left.Lease.Lease,
         _ => left?.Readers.FirstOrDefault(static one => one is { ConfirmWithin: null, IsDone: false })?.Lease
@@ -106,7 +106,7 @@ internal sealed class StandbyActors(
     }
 
     /// <summary>Lets a key's grain take over. If it has no activation, it gets one here, with the actor and its queue.
-    /// Otherwise the actor ends, and the grain claims the lease, so that it would restore it after a data loss.
+    /// Otherwise the actor stops serving, and restores its lease after a data loss until the grain has claimed it.
     /// </summary>
     private async ValueTask ReturnAsync(LockKey key, CancellationToken cancellationToken)
     {
@@ -129,7 +129,7 @@ internal sealed class StandbyActors(
             return;
         }
 
-        var left = await silo.Table.LeaveAsync(actor, cancellationToken).ConfigureAwait(false);
+        var left = await silo.Table.HandOverAsync(actor, cancellationToken).ConfigureAwait(false);
         if (actor.Activation is not Activation)
         {
             // The grain has attached to the actor just now, and its next activation needs a new one.
@@ -140,8 +140,17 @@ internal sealed class StandbyActors(
         var isUnclaimed = actor.Read(static machine => machine.HasUnclaimedLease);
         if (!isUnclaimed && ConfirmedHolderOf(left) is { IsNone: false } holder)
         {
-            await CallGrainAsync(key, grain => ConfirmEncoding.SendAsync(grain, holder, hold: default).AsTask())
-                .ConfigureAwait(false);
+            await CallGrainAsync(key, grain => ClaimAsync(grain, holder, actor)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Asks the grain to claim a lease. If that fails, <see cref="LeaseHandOvers"/> asks again.</summary>
+    private async Task ClaimAsync(ILockGrain grain, LeaseId holder, LockActor former)
+    {
+        var result = await ConfirmEncoding.SendAsync(grain, holder, hold: default).ConfigureAwait(false);
+        if (result is { Outcome: RenewOutcome.Renewed })
+        {
+            silo.Restores?.HandOvers.Dismiss(former);
         }
     }
 
@@ -153,7 +162,7 @@ internal sealed class StandbyActors(
         }
         catch (Exception error) when (!GrainCallErrors.IsOutage(error))
         {
-            // A call filter needs a caller's context. The grain then loads the lease at its holder's next call.
+            // A call filter needs a caller's context. The grain gets the lease through calls that no filter sees.
         }
     }
 

@@ -30,6 +30,8 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
         services.AddSingleton<StoreReach>();
         services.AddSingleton<StandbyReferences>();
         services.AddSingleton<StandbyCallFilter>();
+        services.AddSingleton<RestorePeers>();
+        AddParticipant<RestoreCoordinatorHost>(services);
         AddParticipant<DataLossGuard>(services);
         AddParticipant<CrashedSilos>(services);
         AddParticipant<StandbyReport>(services);

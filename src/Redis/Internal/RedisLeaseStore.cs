@@ -20,6 +20,9 @@ internal sealed class RedisLeaseStore
     private readonly RedisMaster _master;
     private readonly WriteProbe _probe;
     private readonly RecentRevokes _revokes;
+
+    /// <summary>Null without a grace period.</summary>
+    private readonly DataLossDetector? _dataLoss;
     private readonly TimeProvider _time;
     private readonly KeyEventSubscriber _keyEvents;
     private readonly PollThrottle _polls = new(TimeProvider.System);
@@ -40,6 +43,9 @@ internal sealed class RedisLeaseStore
         _probe = new WriteProbe(time);
         _revokes = new RecentRevokes(options.Limits.MaxTtl, time);
         _master = new RedisMaster(options, time, log);
+        _dataLoss = options.EffectiveGracePeriod > TimeSpan.Zero
+            ? new(Grace!.Monitor, _commands, options.CommandTimeout, time)
+            : null;
         _keyEvents = new KeyEventSubscriber(_master.Link, time);
         Listing = new RedisListing([_master], static states => states[0].ToStoredState(), options, time);
         MayHaveForgotten += RepeatRevokes;
@@ -184,6 +190,10 @@ internal sealed class RedisLeaseStore
     public ValueTask<TimeSpan> ReadAgeAsync() => DataAgeReader.ReadAsync([_master], MasterHealth.Limit(Timeout), _time);
 
     public IDisposable? ExtendGracePeriod() => Grace?.Monitor.Extend();
+
+    public object? GetService(Type serviceType) => serviceType.IsInstanceOfType(this) ? this
+        : serviceType == typeof(IDetectsDataLoss) ? _dataLoss
+        : null;
 
     public ValueTask DisposeAsync()
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using LockActors.Actors;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -14,7 +15,10 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
 
     private volatile string _marker = "";
     private volatile RestartMarker? _expected;
+    private volatile DataLoss? _loss;
+    private string _markerOfLoss = "";
     private TimeSpan? _until;
+    private TimeSpan _lostAt;
     private TimeSpan _regularEnd;
     private volatile bool _isEndConfirmed;
     private volatile bool _isUnwatched;
@@ -31,7 +35,26 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
 
     /// <summary>Whether a new lease may be written now: a probe has found the grace period over, and not extended.
     /// </summary>
-    public bool AdmitsLeases => IsOver && _isEndConfirmed && !_isUnwatched;
+    public bool AdmitsLeases => IsOver && _isEndConfirmed && !_isUnwatched && BlockedFor == TimeSpan.Zero;
+
+    /// <summary>The last data loss of this server, or null.</summary>
+    public DataLoss? Loss => _loss;
+
+    /// <summary>The total length to which this process extends the grace period for all others because of its
+    /// <see cref="Loss"/>; zero if it does not.</summary>
+    public TimeSpan AnnouncedLength
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _loss?.AnnouncedFor is { Ticks: > 0 } left ? time.Monotonic() - _lostAt + left : default;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="DataLoss.BlockedFor"/>
+    private TimeSpan BlockedFor => _loss?.BlockedFor ?? TimeSpan.Zero;
 
     /// <summary>Whether a poll has been skipped and not made up for, so that a new lease needs a probe first.
     /// </summary>
@@ -75,8 +98,10 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         lock (_gate)
         {
             var left = _until - time.Monotonic();
-            IsOver = left <= TimeSpan.Zero;
-            return left < TimeSpan.Zero ? TimeSpan.Zero : left;
+            var blockedFor = BlockedFor;
+            left = left < blockedFor ? blockedFor : left;
+            IsOver = left == TimeSpan.Zero;
+            return left;
         }
     }
 
@@ -92,7 +117,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
             if (left > TimeSpan.Zero && server == (_generation, _marker))
             {
                 _until = time.Monotonic();
-                IsOver = true;
+                IsOver = BlockedFor == TimeSpan.Zero;
             }
         }
     }
@@ -124,6 +149,38 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
             return _probe is { IsCompleted: false }
                 ? _probe
                 : _probe = BackgroundWork.Detach(() => Task.Run(() => probe(this))).Observed();
+        }
+    }
+
+    /// <summary>Records the data loss that a report shows. Call it before <see cref="Update"/> admits new leases.
+    /// </summary>
+    /// <param name="generation">The generation in which the probe began.</param>
+    /// <returns>Null if the report shows none that is new, or if there is no grace period to extend.</returns>
+    public DataLoss? DetectLoss(RestartProbeResult report, long generation)
+    {
+        lock (_gate)
+        {
+            // A marker that was there before this process came is left to the processes that knew the earlier one.
+            var isFirstContact = _marker.Length == 0;
+            var isLoss = isFirstContact
+                ? report.HasWrittenMarker
+                : generation == _generation && report.Marker.Length > 0 && report.Marker != _marker;
+            if (!isLoss || length == TimeSpan.Zero || report.Marker == _markerOfLoss)
+            {
+                return null;
+            }
+
+            var age = report.Elapsed > TimeSpan.Zero ? report.Elapsed : TimeSpan.Zero;
+            _markerOfLoss = report.Marker;
+            _lostAt = time.Monotonic() - age;
+            _loss?.IsSuperseded = true;
+            return _loss = new()
+            {
+                ServerId = RestartProbeResult.ServerIdOf(report.Marker),
+                Age = age,
+                GracePeriod = length,
+                IsFirstContact = isFirstContact,
+            };
         }
     }
 
@@ -196,7 +253,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         var extended = length > TimeSpan.Zero ? now + report.ExtendedFor : now;
         _until = extended > earliest ? extended : earliest;
         _isEndConfirmed = _until <= now;
-        IsOver = _isEndConfirmed;
+        IsOver = _isEndConfirmed && BlockedFor == TimeSpan.Zero;
     }
 
     private RestartMarker NewExpected() => new((byte[]?)Keys[0], _isReplicated ? $"+{_marker}" : _marker);

@@ -22,6 +22,7 @@ internal sealed class RestartMonitor : IDisposable
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly Lock _reporting = new();
     private readonly RedisMaster _master;
     private readonly MasterRediscovery _search;
     private readonly TimeSpan _maxTtl;
@@ -57,6 +58,9 @@ internal sealed class RestartMonitor : IDisposable
     /// <summary>Raised when another server answers, or this one may have lost leases.</summary>
     public event Action? MayHaveForgotten;
 
+    /// <summary>Raised before the server that has lost data accepts a new lease.</summary>
+    public event Action<DataLoss>? DataLost;
+
     public ShardGracePeriods Periods { get; }
 
     public ClusterTopology Topology { get; }
@@ -89,23 +93,24 @@ internal sealed class RestartMonitor : IDisposable
     /// <summary>Asks a server when its grace period began. Concurrent callers share one probe.</summary>
     public Task ProbeAsync(GracePeriod grace) => grace.ProbeOnce(grace => ProbeServerAsync(grace, isIdlePoll: false));
 
+    /// <summary>Probes a server with a probe that begins after this call.</summary>
+    public async Task ProbeAgainAsync(GracePeriod grace)
+    {
+        // The first probe may have been in flight already.
+        await ProbeAsync(grace).ConfigureAwait(false);
+        await ProbeAsync(grace).ConfigureAwait(false);
+    }
+
     /// <summary>Extends the grace periods that have begun lately, until the result is disposed of.</summary>
     public IDisposable Extend()
     {
         var request = _extension.Begin();
         foreach (var grace in _disposed ? [] : Periods.All)
         {
-            BackgroundWork.Watch(AnnounceAsync(grace), OnProbeFailed);
+            BackgroundWork.Watch(ProbeAgainAsync(grace), OnProbeFailed);
         }
 
         return request;
-
-        async Task AnnounceAsync(GracePeriod grace)
-        {
-            // The first probe may have been in flight already.
-            await ProbeAsync(grace).ConfigureAwait(false);
-            await ProbeAsync(grace).ConfigureAwait(false);
-        }
     }
 
     public void Dispose()
@@ -132,7 +137,7 @@ internal sealed class RestartMonitor : IDisposable
             grace.ExpectAgain();
         }
 
-        var isIdle = !HasDataToRestore;
+        var isIdle = !HasDataToRestore && Periods.All.All(static grace => grace.AnnouncedLength == TimeSpan.Zero);
         if (!isIdle)
         {
             BackgroundWork.Watch(_search.CheckReplicasAsync(connection), static _ => { });
@@ -248,6 +253,7 @@ internal sealed class RestartMonitor : IDisposable
         }
 
         WarnOnceIfFailoversAreUndetected(report);
+        ReportLoss(grace, report, generation);
         var hasChanged = grace.Update(report, generation);
         if (makesUpForPolls)
         {
@@ -263,6 +269,18 @@ internal sealed class RestartMonitor : IDisposable
             // The connection ended in the grace period, and restored leases may not have arrived. Or there is no
             // earlier marker to compare: a shard has a new one, or the old server failed before the first probe.
             MayHaveForgotten?.Invoke();
+        }
+    }
+
+    /// <summary>A concurrent probe waits here, so that it admits no lease before the handlers have run.</summary>
+    private void ReportLoss(GracePeriod grace, RestartProbeResult report, long generation)
+    {
+        lock (_reporting)
+        {
+            if (grace.DetectLoss(report, generation) is { } loss)
+            {
+                DataLost?.Invoke(loss);
+            }
         }
     }
 
@@ -298,7 +316,7 @@ internal sealed class RestartMonitor : IDisposable
         [
             grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(),
             RedisKeys.Restoring(grace.Tag), (long)GracePeriodExtender.Step.TotalMilliseconds,
-            (long)_extension.Limit.TotalMilliseconds, RedisValue.Null,
+            (long)Math.Max(_extension.Limit.TotalMilliseconds, grace.AnnouncedLength.TotalMilliseconds), RedisValue.Null,
         ];
         if (teaches)
         {

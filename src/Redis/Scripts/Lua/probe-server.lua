@@ -6,7 +6,8 @@
 -- extends the grace period; the milliseconds of one extension; and the total length to which this client extends the
 -- period, or 0. That key is not in KEYS, so that restarts are detected even if an ACL forbids it.
 -- Returns the marker, the milliseconds since the grace period began, the uptime in milliseconds or -1, 1 if a failover
--- can be detected, 1 if the server has or recently had a replica, and the milliseconds left of the extension.
+-- can be detected, 1 if the server has or recently had a replica, the milliseconds left of the extension, and 1 if this
+-- call wrote the marker.
 -- A replica returns {error}.
 --
 -- The marker is 'ID SINCE': the server's run id, or the random id if it reports none, and the start of the grace
@@ -26,7 +27,8 @@ local id = run or known or ARGV[2]
 local followed = string.match(roles, 'master_replid2:0*([1-9a-f]%x*)')
 local took_over = followed and followed ~= redis.call('GET', KEYS[2])
 local knew_another = ARGV[1] ~= '' and ARGV[1] ~= marker
-if known ~= id or took_over or (knew_another and redis.call('GET', KEYS[3]) ~= marker) then
+local is_new = known ~= id or took_over or (knew_another and redis.call('GET', KEYS[3]) ~= marker)
+if is_new then
   local has_changed = marker or took_over or knew_another
   since = string.format('%.0f', has_changed and now or seconds and math.max(0, now - seconds * 1000) or 0)
   marker = id .. ' ' .. since
@@ -46,4 +48,5 @@ if limit > 0 and wanted > extension then
   redis.pcall('SET', ARGV[4], '1', 'PX', string.format('%.0f', wanted))
   extension = wanted
 end
-return {marker, elapsed, seconds and seconds * 1000 or -1, run and 1 or 0, has_replica and 1 or 0, extension}
+local uptime = seconds and seconds * 1000 or -1
+return {marker, elapsed, uptime, run and 1 or 0, has_replica and 1 or 0, extension, is_new and 1 or 0}

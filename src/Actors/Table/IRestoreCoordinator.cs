@@ -1,0 +1,26 @@
+using LockActors.Engine;
+
+namespace LockActors.Actors;
+
+/// <summary>Ensures, together with the other silos of a cluster, that each lease is either restored after a data loss
+/// or outlasted by the grace period. Its methods may be called within an actor's turn, and must not block.</summary>
+internal interface IRestoreCoordinator
+{
+    /// <summary>The number of data losses after which this silo has finished waiting for the others.</summary>
+    int SettledLosses { get; }
+
+    /// <summary>Reports that a lease is about to be written with a TTL.</summary>
+    void OnWriting(TimeSpan ttl);
+
+    /// <summary>Takes an actor that has left the table with a lease, and restores it until it is claimed.</summary>
+    /// <param name="left">The state of the actor. It has a lease.</param>
+    void OnHandedOver(LockActor former, LeftKey left);
+
+    /// <summary>Reports that an actor has failed, so that its lease may have no restorer.</summary>
+    void OnActorFailed();
+
+    /// <summary>Whether another silo may have restored a lease of a key since a load has missed it, or still may.
+    /// </summary>
+    /// <param name="settledLosses">The value of <see cref="SettledLosses"/> before that load.</param>
+    ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses);
+}

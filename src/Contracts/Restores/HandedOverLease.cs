@@ -1,0 +1,14 @@
+namespace LockActors.Contracts;
+
+/// <summary>A lease whose former owner waits for the next one to claim it.</summary>
+/// <param name="Key">The lock.</param>
+/// <param name="Token">The lease's fencing token.</param>
+[GenerateSerializer, Immutable]
+[Alias("LockActors.HandedOverLease")]
+internal sealed record HandedOverLease([property: Id(0)] string Key, [property: Id(1)] long Token)
+{
+    /// <summary>The lease id of a confirmed holder, whose lease the grain must first read from the store and extend.
+    /// Null if the grain's own state is enough, as after a migration.</summary>
+    [Id(2)]
+    public Guid? ConfirmedHolder { get; init; }
+}

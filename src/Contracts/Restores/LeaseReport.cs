@@ -1,0 +1,20 @@
+namespace LockActors.Contracts;
+
+/// <summary>What a silo knows about the leases that a grace period may have to outlast.</summary>
+/// <param name="Silo">The silo that reports.</param>
+[GenerateSerializer, Immutable]
+[Alias("LockActors.LeaseReport")]
+internal sealed record LeaseReport([property: Id(0)] SiloAddress Silo)
+{
+    /// <summary>How much longer a lease with more than the default TTL may be valid; zero if none is known.</summary>
+    [Id(1)]
+    public TimeSpan LongLeasesFor { get; init; }
+
+    /// <summary>How much longer a lease that no silo restores may be valid; zero if there is none.</summary>
+    [Id(2)]
+    public TimeSpan UnclaimedFor { get; init; }
+
+    /// <summary>Whether the silo is stopping, and other silos have claimed all its leases.</summary>
+    [Id(3)]
+    public bool HasHandedOverAll { get; init; }
+}

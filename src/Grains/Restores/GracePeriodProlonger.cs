@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using LockActors.Actors;
+using LockActors.Actors.Monitoring;
+using LockActors.Monitoring;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Grains;
+
+/// <summary>Runs a <see cref="GraceProlongation"/> for each data loss, and tells operators why nothing is granted.
+/// </summary>
+internal sealed class GracePeriodProlonger(
+    IDetectsDataLoss store, LeaseHorizon horizon, IRestorePeers peers, ILogger log, TimeProvider time) : IDisposable
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private readonly ConcurrentDictionary<DataLoss, StoreFinding?> _running = new();
+    private volatile bool _isDisposed;
+    private int _unsettledLosses;
+    private int _settledLosses;
+
+    /// <summary>Until when the leases of silos that crashed before this one started may be valid.</summary>
+    public TimeSpan CrashedUntil { get; init; } = TimeSpan.MinValue;
+
+    /// <inheritdoc cref="IRestoreCoordinator.SettledLosses"/>
+    public int SettledLosses => Volatile.Read(ref _settledLosses);
+
+    /// <summary>A warning for each grace period that is prolonged now.</summary>
+    public IEnumerable<StoreFinding> Findings => _running.Values.OfType<StoreFinding>();
+
+    public void Start() => store.DataLost += OnDataLoss;
+
+    public void Dispose()
+    {
+        store.DataLost -= OnDataLoss;
+        _isDisposed = true;
+    }
+
+    /// <inheritdoc cref="IRestoreCoordinator.MayBeRestoredAsync"/>
+    public async ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) =>
+        !await store.ProbeAsync(key).ConfigureAwait(false)
+        || Volatile.Read(ref _unsettledLosses) > 0 || SettledLosses != settledLosses;
+
+    private void OnDataLoss(DataLoss loss)
+    {
+        if (_running.TryAdd(loss, null))
+        {
+            Interlocked.Increment(ref _unsettledLosses);
+            var prolongation = new GraceProlongation(loss, horizon, peers, CrashedUntil, time);
+            BackgroundWork.Watch(BackgroundWork.Detach(() => RunAsync(loss, prolongation)), log.GrainWorkFailed);
+        }
+    }
+
+    private async Task RunAsync(DataLoss loss, GraceProlongation prolongation)
+    {
+        using var timer = new PeriodicTimer(Interval, time);
+        var isSettled = false;
+        string? reason = null;
+        try
+        {
+            while (!_isDisposed && prolongation.Advance())
+            {
+                if (!isSettled && !prolongation.AwaitsRestores)
+                {
+                    isSettled = true;
+                    Settle();
+                }
+
+                if (prolongation.Announced is { } announced && announced.Reason != reason)
+                {
+                    reason = announced.Reason;
+                    Announce(loss, reason, announced.Until);
+                }
+
+                await timer.WaitForNextTickAsync().ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            if (!isSettled)
+            {
+                Settle();
+            }
+
+            _running.TryRemove(loss, out _);
+            prolongation.Dispose();
+        }
+
+        if (reason is not null && !loss.IsSuperseded && !_isDisposed)
+        {
+            log.GracePeriodProlongedNoMore();
+        }
+    }
+
+    private void Settle()
+    {
+        Interlocked.Increment(ref _settledLosses);
+        Interlocked.Decrement(ref _unsettledLosses);
+    }
+
+    private void Announce(DataLoss loss, string reason, TimeSpan until)
+    {
+        // The store's next poll would come too late for the other processes.
+        _ = store.ReachesAsync(loss.ServerId).AsTask().Observed();
+        var end = time.GetUtcNow() + (until - time.Monotonic());
+        var finding = new LoggedFinding(
+            "failover", StoreFindingLevel.Warning, logger => logger.GracePeriodProlonged(reason, end));
+        _running[loss] = finding.Value;
+        finding.LogIfNew(log, earlier: []);
+    }
+}

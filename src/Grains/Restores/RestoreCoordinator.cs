@@ -1,0 +1,165 @@
+using LockActors.Actors;
+using LockActors.Contracts;
+using LockActors.Engine;
+using LockActors.Monitoring;
+using Microsoft.Extensions.Logging;
+
+namespace LockActors.Grains;
+
+/// <summary>One silo's part in the rule that the grace period is short only while every lease has a process that would
+/// restore it. docs/internals/REDIS-STORE.md describes the protocol.</summary>
+internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
+{
+    /// <summary>How long a stopping silo waits for its leases to be claimed, and then for its last report to arrive.
+    /// </summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan PollAtStop = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MembershipPoll = TimeSpan.FromSeconds(1);
+
+    private readonly ActorTable _table;
+    private readonly IDetectsDataLoss _store;
+    private readonly IRestorePeers _peers;
+    private readonly ILogger _log;
+    private readonly TimeProvider _time;
+    private readonly LeaseHorizon _horizon;
+    private readonly LeaseAnnouncer _announcer;
+    private readonly GracePeriodProlonger _prolonger;
+    private readonly ITimer _membershipTimer;
+    private readonly ITimer _handOverTimer;
+    private bool _isChecking;
+
+    /// <param name="time">The system's clock, also where a test controls the clock of its leases.</param>
+    public RestoreCoordinator(
+        ActorTable table,
+        IDetectsDataLoss store,
+        IRestorePeers peers,
+        EarlierSilos earlier,
+        ILogger log,
+        TimeProvider time)
+    {
+        _table = table;
+        _store = store;
+        _peers = peers;
+        _log = log;
+        _time = time;
+        _horizon = new(table.Limits.MaxTtl, time);
+        _announcer = new(_horizon, peers, time);
+        HandOvers = new(table, peers, time);
+        OnOwnerLost(earlier.CrashedAgo);
+        _prolonger = new(store, _horizon, peers, log, time) { CrashedUntil = _horizon.UnclaimedUntil };
+        OnOwnerLost(earlier.EndedAgo);
+        _horizon.FindOwners(peers);
+        _membershipTimer = CreateTimer(ReadMembership, MembershipPoll);
+        _handOverTimer = CreateTimer(CheckHandOvers, LeaseHandOvers.FirstPause);
+        _prolonger.Start();
+
+        void OnOwnerLost(TimeSpan? ago)
+        {
+            if (ago is { } elapsed)
+            {
+                _horizon.OnOwnerLost(time.Monotonic() - TimeMath.Later(elapsed, TimeSpan.Zero));
+            }
+        }
+    }
+
+    public LeaseHandOvers HandOvers { get; }
+
+    public int SettledLosses => _prolonger.SettledLosses;
+
+    /// <inheritdoc cref="GracePeriodProlonger.Findings"/>
+    public IEnumerable<StoreFinding> Findings => _prolonger.Findings;
+
+    public void OnWriting(TimeSpan ttl)
+    {
+        if (_horizon.OnWriting(ttl))
+        {
+            _announcer.OnLongerLease();
+
+            // Not within the actor's turn.
+            _membershipTimer.Change(TimeSpan.Zero, MembershipPoll);
+        }
+    }
+
+    public void OnHandedOver(LockActor former, LeftKey left) => HandOvers.Add(former, left);
+
+    public void OnActorFailed() => _horizon.OnOwnerLost(_time.Monotonic());
+
+    public ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) =>
+        _prolonger.MayBeRestoredAsync(key, settledLosses);
+
+    /// <inheritdoc cref="ISiloRestoreGrain.TakeReportAsync"/>
+    public void TakeReport(LeaseReport report) => _horizon.Add(report);
+
+    /// <inheritdoc cref="ISiloRestoreGrain.ReportIfRestoredAsync"/>
+    public async Task<LeaseReport?> ReportIfRestoredAsync(string serverId) =>
+        await _store.ReachesAsync(serverId).ConfigureAwait(false) && _table.HasRestoredLeases
+            ? _horizon.CreateReport(_peers.Self)
+            : null;
+
+    /// <summary>Tells the other silos whether they have claimed all leases of this one. Without that report, they count
+    /// it as crashed. Call it when the grains have been deactivated.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (cancellationToken.IsCancellationRequested || !_peers.All.Any(static peer => peer.IsCallable))
+        {
+            return;
+        }
+
+        using var timeout = new CancellationTokenSource(LongestWait, _time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await AwaitClaimsAsync(waiting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var hasHandedOverAll = !_table.Index.All().Concat(_table.FormerOwners.All())
+            .Any(static actor => actor.Restores(default));
+        await _announcer.AnnounceStopAsync(hasHandedOverAll).Observed().WaitAsync(LongestWait, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void Dispose()
+    {
+        _membershipTimer.Dispose();
+        _handOverTimer.Dispose();
+        _prolonger.Dispose();
+    }
+
+    private async Task AwaitClaimsAsync(CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(PollAtStop, _time);
+        do
+        {
+            await HandOvers.CheckAsync(isUrgent: true).Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        while (!_table.FormerOwners.IsEmpty
+            && await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>A silo's manifest leaves with it, so it is read while the silo is still a member.</summary>
+    private void ReadMembership()
+    {
+        _horizon.FindOwners(_peers);
+        _announcer.Announce();
+    }
+
+    private void CheckHandOvers()
+    {
+        if (!_table.FormerOwners.IsEmpty && !Interlocked.Exchange(ref _isChecking, true))
+        {
+            BackgroundWork.Run(CheckAsync, _log.GrainWorkFailed);
+        }
+
+        async Task CheckAsync()
+        {
+            try
+            {
+                await HandOvers.CheckAsync().ConfigureAwait(false);
+            }
+            finally
+            {
+                Volatile.Write(ref _isChecking, false);
+            }
+        }
+    }
+
+    private ITimer CreateTimer(Action tick, TimeSpan period) => BackgroundWork.Detach(
+        () => _time.CreateTimer(_ => BackgroundWork.Guard(tick, _log.GrainWorkFailed), null, period, period));
+}
