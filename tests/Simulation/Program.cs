@@ -1,5 +1,6 @@
 using LockActors.Simulation.CatchingUp;
 using LockActors.Simulation.Jobs;
+using LockActors.Simulation.Restoring;
 using LockActors.Simulation.Routing;
 using LockActors.Simulation.Sharing;
 using LockActors.Simulation.Unrouted;
@@ -43,6 +44,7 @@ internal static class Program
         var seeds = Seeds.Parse(args[^1]);
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
+            : seeds.First >= RestoreSimulation.FirstSeed ? RunRestoringAsync(seeds)
             : seeds.First >= RoutingSimulation.FirstSeed ? RunRoutingAsync(seeds)
             : seeds.First >= UnroutedSettings.FirstSeed ? UnroutedReport.RunAsync(seeds, listsAll: args is ["all", _])
             : first >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
@@ -93,6 +95,30 @@ internal static class Program
 
         Console.WriteLine($"{seeds.Count} runs, {failures} failed, {calls:N0} calls, {detoured:N0} on a detour");
         return failures == 0 && (detoured > 10 * seeds.Count || seeds.Count == 1) ? 0 : 1;
+    }
+
+    private static async Task<int> RunRestoringAsync(Seeds seeds)
+    {
+        var (grants, losses, prolonged, failures) = (0, 0, 0, 0);
+        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        {
+            var run = new RestoreSimulation(seed, hasTrail: seeds.Count == 1);
+            if (await run.RunAsync() is { } finding)
+            {
+                Console.WriteLine($"{Seeds.Repeat(seed)}: {finding}\n{run.Trail}".TrimEnd());
+                failures++;
+            }
+
+            grants += run.Checker.Grants;
+            losses += run.Redis.Losses;
+            prolonged += run.Redis.ProlongedLosses;
+        }
+
+        Console.WriteLine(
+            $"{seeds.Count} runs, {failures} failed, {grants:N0} grants, {losses:N0} data losses, "
+            + $"{prolonged:N0} with a prolonged grace period");
+        var didEnough = grants > 10 * seeds.Count && prolonged > 0 && prolonged < losses;
+        return failures == 0 && (didEnough || seeds.Count == 1) ? 0 : 1;
     }
 
     private static async Task<int> RunSharingAsync(Seeds seeds)

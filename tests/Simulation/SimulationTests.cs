@@ -6,7 +6,8 @@ namespace LockActors.Simulation;
 /// <summary>Seeded runs of the code that ships: clients, transport, grains and actors, with faults or, from seed
 /// 20,000,001 on, without. Seeds from 30,000,001 on run <see cref="Sharing.SharingSimulation"/>, from
 /// 60,000,001 on <see cref="CatchingUp.CatchUpSimulation"/>, from 200,000,001 on
-/// <see cref="Unrouted.UnroutedSimulation"/>, and from 300,000,001 on <see cref="Routing.RoutingSimulation"/>.
+/// <see cref="Unrouted.UnroutedSimulation"/>, from 300,000,001 on <see cref="Routing.RoutingSimulation"/>, and from
+/// 400,000,001 on <see cref="Restoring.RestoreSimulation"/>.
 /// LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds.</summary>
 public class SimulationTests(SimulationProcess process, ITestOutputHelper output) : IClassFixture<SimulationProcess>
 {
@@ -53,6 +54,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("201008747")]
     [InlineData("201008759")]
     [InlineData("300000001-300000200")]
+    [InlineData("400000001-400000040")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 
@@ -94,6 +96,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("201000111-201000250")]
     [InlineData("201003917")]
     [InlineData("202000001-202000050")]
+    [InlineData("400000041-400000200")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Simulation_OfFurtherSeeds_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
@@ -102,6 +105,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [Theory]
     [InlineData("1-10")]
     [InlineData("61000001-61000030")]
+    [InlineData("400000001-400000010")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Simulation_OfTheSameSeeds_IsTheSame(string seeds)
     {

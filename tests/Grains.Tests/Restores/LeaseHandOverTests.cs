@@ -1,0 +1,224 @@
+using LockActors.Actors;
+using LockActors.Actors.Monitoring;
+using LockActors.Engine;
+using LockActors.TestKit;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>The former owner of a key restores its lease until the next one has claimed it.</summary>
+public sealed class LeaseHandOverTests : IDisposable
+{
+    private static readonly LockKey Key = "k";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly SimClock _clock = new();
+    private readonly FakeRestorePeers _peers = new();
+    private readonly SharedLeaseStore _store;
+    private readonly List<IDisposable> _owned = [];
+    private readonly ActorTable _former;
+    private readonly ActorTable _next;
+
+    public LeaseHandOverTests()
+    {
+        _store = new(_clock);
+        _former = StartSilo(_peers);
+        _next = StartSilo(new FakeRestorePeers());
+        _peers.Remove(FakeRestorePeers.Second);
+        _peers.OnClaim = CoordinatorOf(_next).HandOvers.ClaimAsync;
+    }
+
+    public static IEnumerable<object[]> Owners =>
+        from mode in Enum.GetValues<LockMode>()
+        from isStandby in new[] { false, true }
+        select new object[] { mode, isStandby };
+
+    public void Dispose() => _owned.ForEach(static each => each.Dispose());
+
+    [Theory]
+    [MemberData(nameof(Owners))]
+    public async Task Lease_ThatNoGrainHasClaimed_IsRestoredByItsFormerOwner(LockMode mode, bool isStandby)
+    {
+        var (grant, former, _) = await HandOverAsync(mode, isStandby);
+        await CheckAsync();
+
+        _store.Forget(Key);
+        await CheckAsync();
+        await Poll.UntilAsync(
+            () =>
+            {
+                former.Reclaim();
+                _clock.Advance(0.01);
+                return !_store[Key].LeaseAt(_clock.Now).IsNone;
+            },
+            "the restored lease",
+            Patience);
+
+        Assert.Equal([former], _former.FormerOwners.All());
+        Assert.Equal(RenewOutcome.Unavailable, (await former.RenewAsync(grant.LeaseId, grant.Ttl).Soon()).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, (await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon()).Outcome);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public async Task Lease_OfAStandby_IsClaimedByAGrainThatDidNotKnowIt(LockMode mode)
+    {
+        var (grant, _, _) = await HandOverAsync(mode, isStandby: true);
+        var grain = GrainOfNext();
+
+        await CheckAsync();
+
+        Assert.True(_former.FormerOwners.IsEmpty);
+        Assert.True(grain.Restores(grant.Token));
+    }
+
+    [Fact]
+    public async Task Lease_WhoseStateHasMigrated_IsClaimedWithoutAWrite()
+    {
+        var (_, _, left) = await HandOverAsync();
+        GrainOfNext().TakeOver(left);
+        var stored = _store[Key].Load(_clock.Now).Lease;
+
+        await CheckAsync();
+
+        Assert.True(_former.FormerOwners.IsEmpty);
+        Assert.Equal(stored, _store[Key].Load(_clock.Now).Lease);
+    }
+
+    [Fact]
+    public async Task Lease_ThatTheNextOwnerHasOnlyLoaded_IsClaimedAtItsRenewal()
+    {
+        var (grant, _, _) = await HandOverAsync();
+        await GrainOfNext().LoadAsync().Soon();
+        await CheckAsync();
+        Assert.False(_former.FormerOwners.IsEmpty);
+
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        await CheckAsync();
+
+        Assert.True(_former.FormerOwners.IsEmpty);
+    }
+
+    [Fact]
+    public async Task Lease_ThatAnotherStandbyServes_IsNotClaimed()
+    {
+        var (grant, _, _) = await HandOverAsync();
+        await _next.Get(Key, Host(isStandby: true)).RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+
+        await CheckAsync();
+
+        Assert.False(_former.FormerOwners.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public async Task Lease_ThatWasReleasedElsewhere_IsNoLongerRestored(LockMode mode)
+    {
+        var (grant, former, _) = await HandOverAsync(mode);
+        await GrainOfNext().ReleaseAsync(grant.LeaseId).Soon();
+
+        await CheckAsync();
+
+        Assert.True(_former.FormerOwners.IsEmpty);
+        Assert.False(former.Restores(grant.Token));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Stop_ReportsWhetherEveryLeaseWasClaimed(bool migrates)
+    {
+        var (_, _, left) = await HandOverAsync();
+        if (migrates)
+        {
+            GrainOfNext().TakeOver(left);
+        }
+
+        var stopping = CoordinatorOf(_former).StopAsync(default);
+        _clock.Advance(2);
+        await stopping.Soon();
+
+        Assert.Equal(migrates, Assert.Single(_peers.Sent).Report.HasHandedOverAll);
+    }
+
+    [Fact]
+    public async Task Lease_ThatHasExpired_IsNoLongerRestored()
+    {
+        var (grant, _, _) = await HandOverAsync();
+        _store.Forget(Key);
+
+        _clock.Pause(grant.Ttl);
+        await CheckAsync();
+        Assert.False(_former.FormerOwners.IsEmpty);
+        _clock.Pause(Drift.Of(grant.Ttl));
+        await CheckAsync();
+
+        Assert.True(_former.FormerOwners.IsEmpty);
+    }
+
+    [Fact]
+    public async Task Actor_ThatFails_LeavesItsLeaseUnclaimed()
+    {
+        _former.Replace(_former.Get(Key));
+
+        var report = await CoordinatorOf(_former).ReportIfRestoredAsync("run");
+
+        Assert.True(report!.UnclaimedFor > LockRequest.DefaultTtl);
+    }
+
+    private static RestoreCoordinator CoordinatorOf(ActorTable silo) => (RestoreCoordinator)silo.Coordinator!;
+
+    private static ActorHost Host(bool isStandby) => new(isStandby);
+
+    private LockActor GrainOfNext() => _next.Get(Key, Host(isStandby: false));
+
+    private Task CheckAsync() => CoordinatorOf(_former).HandOvers.CheckAsync(isUrgent: true).Soon();
+
+    private async Task<(LockGrant Grant, LockActor Former, LeftKey Left)> HandOverAsync(
+        LockMode mode = LockMode.Exclusive, bool isStandby = false)
+    {
+        var actor = _former.Get(Key, Host(isStandby));
+        var request = PausingCluster.Request(mode) with { Ttl = LockRequest.DefaultTtl };
+        var reply = await actor.AcquireAsync(request).Soon();
+        return (reply.Grant!, actor, (await _former.HandOverAsync(actor, default).Soon())!);
+    }
+
+    private ActorTable StartSilo(IRestorePeers peers)
+    {
+        var table = new ActorTable(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
+        {
+            Service = 1,
+            RecordsHolders = true,
+        };
+        var coordinator = new RestoreCoordinator(table, new NoDataLoss(), peers, default, NullLogger.Instance, _clock);
+        table.Coordinator = coordinator;
+        _owned.AddRange(coordinator, table);
+        return table;
+    }
+
+    private sealed record ActorHost(bool IsStandby) : IActorActivation
+    {
+        public void Push(in Answer answer)
+        {
+        }
+
+        public void OnRetired()
+        {
+        }
+    }
+
+    private sealed class NoDataLoss : IDetectsDataLoss
+    {
+        public event Action<DataLoss>? DataLost
+        {
+            add { }
+            remove { }
+        }
+
+        public ValueTask<bool> ProbeAsync(LockKey key) => new(true);
+
+        public ValueTask<bool> ReachesAsync(string serverId) => new(true);
+    }
+}

@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A store reports each data loss before it grants again, so that a silo can extend the grace period for
+/// itself and for all other processes.</summary>
+public sealed class DataLossReportTests
+{
+    private static readonly TimeSpan Long = TimeSpan.FromHours(1);
+
+    private readonly ConcurrentQueue<(DataLoss Loss, GraceExtension Extension)> _reported = new();
+
+    private (DataLoss Loss, GraceExtension Extension) Last => _reported.Last();
+
+    [RedisFact]
+    public async Task Extension_ThatIsNotAnnounced_StopsOnlyTheGrantsOfItsProcess()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var store = await WatchAsync(rig, rig.Server.EndPoint);
+        await rig.FlushAsync();
+
+        var waiting = rig.Service(store).AcquireAsync("own", LockRequests.New(wait: Long)).AsTask();
+        await Poll.UntilAsync(() => !_reported.IsEmpty, "the report", LockRequests.Patience);
+        await rig.Service(Store(rig, rig.Server.EndPoint)).TakeSoonAsync("other");
+
+        Assert.False(Last.Loss.IsFirstContact);
+        Assert.False(waiting.IsCompleted);
+        Last.Extension.Dispose();
+        Assert.Equal(LockOutcome.Granted, (await waiting.Soon()).Outcome);
+    }
+
+    [RedisFact]
+    public async Task Extension_ThatIsAnnounced_StopsTheGrantsOfAllProcesses()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var store = await WatchAsync(rig, rig.Server.EndPoint);
+
+        await rig.FlushAsync();
+
+        await AssertExtendedAsync(rig, store, rig.Server.EndPoint, "k");
+        Last.Extension.Dispose();
+        await rig.Service(Store(rig, rig.Server.EndPoint)).TakeSoonAsync("k");
+    }
+
+    [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Extension_AfterASentinelFailover_StopsTheGrantsOfAllProcesses()
+    {
+        await using var redis = await RedisSentinel.StartAsync();
+        await using var rig = new RedisRig { Servers = [] };
+        await redis.UntilReplicatedAsync();
+        var store = await WatchAsync(rig, redis.ConnectionString);
+        await redis.UntilReplicatedAsync();
+
+        await redis.FailOverAsync();
+
+        await AssertExtendedAsync(rig, store, redis.ConnectionString, "k");
+    }
+
+    [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Extension_AfterALossOfOneShard_StopsOnlyTheGrantsOfThatShard()
+    {
+        await using var redis = await RedisCluster.StartAsync(masters: 2);
+        await using var rig = new RedisRig { Servers = [] };
+        var keys = new LockKey[2];
+        for (var number = 0; keys.Contains(default); number++)
+        {
+            keys[await redis.OwnerOfAsync($"lock:key/{number}")] = $"key/{number}";
+        }
+
+        var store = await WatchAsync(rig, redis.ConnectionString, keys);
+
+        await redis.Servers[1].AskAsync("FLUSHALL");
+
+        await AssertExtendedAsync(rig, store, redis.ConnectionString, keys[1]);
+        await rig.Service(store).TakeSoonAsync(keys[0]);
+    }
+
+    [RedisFact]
+    public async Task FirstContact_IsReportedOnlyByTheProcessThatWritesTheMarker()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        await rig.FlushAsync();
+        List<DataLoss> losses = [];
+
+        foreach (var process in Enumerable.Range(0, 2).Select(_ => Store(rig, rig.Server.EndPoint)))
+        {
+            var detector = process.Find<IDetectsDataLoss>()!;
+            await Poll.UntilAsync(() => detector.ProbeAsync("k").AsTask(), "a probe", LockRequests.Patience);
+            detector.DataLost += losses.Add;
+            Assert.True(Assert.Single(losses).IsFirstContact);
+        }
+    }
+
+    [RedisFact]
+    public async Task Loss_DuringAnExtension_SupersedesTheEarlierOne()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var detector = (await WatchAsync(rig, rig.Server.EndPoint)).Find<IDetectsDataLoss>()!;
+        await rig.FlushAsync();
+        Assert.True(await detector.ProbeAsync("k"));
+        var first = Last.Loss;
+
+        await rig.Server.RestartAsync(keepData: false);
+
+        await Poll.UntilAsync(() => Last.Loss != first, "the second report", LockRequests.Patience);
+        Assert.True(first.IsSuperseded);
+        Assert.False(await detector.ReachesAsync(first.ServerId));
+    }
+
+    [Theory]
+    [InlineData(0, YoungMasters.Exclude)]
+    [InlineData(3, YoungMasters.Allow)]
+    public async Task Store_WithoutAGracePeriod_ReportsNoLoss(int seconds, YoungMasters young)
+    {
+        var store = RedisLeaseStores.Create(
+            new() { Masters = ["127.0.0.1:1"], GracePeriod = TimeSpan.FromSeconds(seconds), YoungMasters = young });
+        await using var owned = (IAsyncDisposable)store;
+
+        Assert.Null(store.Find<IDetectsDataLoss>());
+    }
+
+    private static ILeaseStore Store(RedisRig rig, string address) => rig.Store(options => options with
+    {
+        Masters = [$"{address},{PatientRedis.Words}"],
+        YoungMasters = YoungMasters.Exclude,
+        GracePeriod = TimeSpan.FromMilliseconds(1),
+    });
+
+    /// <summary>Creates a store that knows its servers, and extends the grace period of each later loss.</summary>
+    private async Task<ILeaseStore> WatchAsync(RedisRig rig, string address, params LockKey[] keys)
+    {
+        var store = Store(rig, address);
+        var service = rig.Service(store);
+        foreach (var key in keys.DefaultIfEmpty("before"))
+        {
+            await service.ReleaseAsync(await service.TakeSoonAsync(key));
+        }
+
+        store.Find<IDetectsDataLoss>()!.DataLost += loss =>
+        {
+            if (!loss.IsFirstContact)
+            {
+                _reported.Enqueue((loss, loss.Extend(TimeProvider.System)));
+            }
+        };
+        return store;
+    }
+
+    private async Task AssertExtendedAsync(RedisRig rig, ILeaseStore store, string address, LockKey key)
+    {
+        await Poll.UntilAsync(() => !_reported.IsEmpty, "the report", LockRequests.Patience);
+        Last.Extension.AnnounceUntil(TimeProvider.System.Monotonic() + Long);
+        var other = Store(rig, address);
+        foreach (var detector in new[] { other, store }.Select(static each => each.Find<IDetectsDataLoss>()!))
+        {
+            await Poll.UntilAsync(
+                () => detector.ReachesAsync(Last.Loss.ServerId).AsTask(), "the new server", LockRequests.Patience);
+        }
+
+        Assert.True(await other.Find<IDetectsDataLoss>()!.ProbeAsync(key));
+        foreach (var process in new[] { other, store })
+        {
+            var reply = await rig.Service(process).TryAsync(key);
+            Assert.Contains("(GracePeriod)", reply.Cause, StringComparison.Ordinal);
+        }
+    }
+}
