@@ -15,9 +15,21 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
     private readonly IHostApplicationLifetime? _host = application.GetService<IHostApplicationLifetime>();
     private readonly ILocalSilo? _lockHost = application.GetService<ILocalSilo>();
     private readonly IOptions<HostOptions>? _options = application.GetService<IOptions<HostOptions>>();
+    private bool _stopsRemainingHoldersLater;
 
-    public void Register() =>
+    /// <summary>How much longer Orleans may be delayed; null unless the drain has begun.</summary>
+    private TimeSpan? _timeLeft;
+
+    private HostedServices Services => application.GetService<HostedServices>() ?? new(application, []);
+
+    private HostOptions Options => _options?.Value ?? new();
+
+    public void Register()
+    {
         application.GetService<IServiceLifecycle>()?.Stopping.Register((_, timeout) => DrainAsync(timeout));
+        _stopsRemainingHoldersLater = SiloLifecycle.TryRunAfterDeactivation(application, StopRemainingHoldersAsync);
+        _host?.ApplicationStarted.Register(() => StopOrder.Prepare(Services));
+    }
 
     private async Task DrainAsync(CancellationToken cancellationToken)
     {
@@ -27,23 +39,38 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
             return;
         }
 
-        var defaults = new HostOptions();
-        var options = _options?.Value ?? defaults;
-        var timeout = options.ShutdownTimeout < TimeSpan.Zero ? defaults.ShutdownTimeout : options.ShutdownTimeout;
-        var holders = (work.HasServices || work.HasManualRuns) && !options.ServicesStopConcurrently
+        _timeLeft = (Options.ShutdownTimeout < TimeSpan.Zero ? new() : Options).ShutdownTimeout / TimeoutPart;
+        var holders = (work.HasServices || work.HasManualRuns) && !Options.ServicesStopConcurrently
             ? StopHoldersAsync(cancellationToken)
             : Task.CompletedTask;
-        await Task.WhenAll(holders, work.StopAsync(options.ServicesStopConcurrently)).Observed()
-            .WaitAsync(timeout / TimeoutPart, TimeProvider.System, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await WaitAsync(Task.WhenAll(holders, work.StopAsync(Options.ServicesStopConcurrently)), cancellationToken)
+            .ConfigureAwait(false);
+        if (!_stopsRemainingHoldersLater)
+        {
+            await StopRemainingHoldersAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private async Task StopHoldersAsync(CancellationToken timeout)
     {
-        var services = application.GetService<HostedServices>() ?? new(application, []);
-        await StopOrder.StopHoldersAsync(services, work, timeout).ConfigureAwait(false);
+        await StopOrder.StopHoldersAsync(Services, work, timeout).ConfigureAwait(false);
 
         // That has cancelled the runs on demand of the jobs among them.
         await work.StopAsync(areCallersStopping: false).ConfigureAwait(false);
+    }
+
+    private Task StopRemainingHoldersAsync(CancellationToken timeout) =>
+        _timeLeft > TimeSpan.Zero && work.HasServices && !Options.ServicesStopConcurrently
+            ? WaitAsync(StopOrder.StopRemainingHoldersAsync(Services, work, timeout), timeout)
+            : Task.CompletedTask;
+
+    /// <summary>Waits for stopping work, within the time that is left.</summary>
+    private async Task WaitAsync(Task stopping, CancellationToken cancellationToken)
+    {
+        var time = TimeProvider.System;
+        var began = time.GetTimestamp();
+        await stopping.Observed().WaitAsync(_timeLeft!.Value, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _timeLeft -= time.GetElapsedTime(began);
     }
 }

@@ -42,6 +42,9 @@ public abstract class LockBackgroundService(
     /// </summary>
     protected virtual bool KeepsStopOrder => false;
 
+    /// <summary>Whether the service may be stopped before the host reaches it.</summary>
+    internal bool MayStopEarly => !KeepsStopOrder && _earlyStop is not null;
+
     Task IHostedService.StartAsync(CancellationToken cancellationToken)
     {
         // A derived class may implement the interface again.
@@ -53,9 +56,8 @@ public abstract class LockBackgroundService(
     Task IHostedService.StopAsync(CancellationToken cancellationToken) =>
         _earlyStop?.StopForHostAsync(cancellationToken) ?? StopAsync(cancellationToken);
 
-    /// <summary>Stops the service before the host does. Returns null if only the host may stop it.</summary>
-    internal Task? StopEarlyAsync(CancellationToken cancellationToken) =>
-        KeepsStopOrder ? null : _earlyStop?.StopAsync(cancellationToken);
+    /// <summary>Stops a service that <see cref="MayStopEarly"/> before the host does.</summary>
+    internal Task StopEarlyAsync(CancellationToken cancellationToken) => _earlyStop!.StopAsync(cancellationToken);
 
     /// <summary>Does the service's work while the lock is held. If it returns while the lock is held, the service is
     /// finished and another instance gets the lock. An exception reaches the host, as with any

@@ -18,9 +18,39 @@ public sealed class ForwardingServiceTests(ShutdownCluster cluster) : IClassFixt
     [InlineData(typeof(Forwarder), ServiceLifetime.Singleton, 0)]
     public async Task Holder_ForwardsTheMessages_OnlyIfItKeepsItsPlace(Type type, ServiceLifetime lifetime, int count)
     {
+        var outbox = await ShutDownAsync(services => services.Add(new(typeof(IHostedService), type, lifetime)));
+
+        Assert.Equal((count, 20 - count), (outbox.Forwarded, outbox.Messages.Reader.Count));
+    }
+
+    /// <summary>It does so with release 64e20ad1.</summary>
+    [Fact]
+    public async Task Holder_WhoseClassIsAlsoTransient_ForwardsTheMessages()
+    {
+        var outbox = await ShutDownAsync(static services =>
+            services.AddTransient<Forwarder>().AddHostedService<Forwarder>());
+
+        Assert.Equal(20, outbox.Forwarded);
+    }
+
+    /// <summary>It does so with release 64e20ad1.</summary>
+    [Fact]
+    public async Task Holder_BehindAServiceInALibrarysNamespace_ForwardsTheMessages()
+    {
+        var between = StopOrderTests.DependentService.In("Shop", "Orleans.Shop", new());
+
+        var outbox = await ShutDownAsync(services =>
+            services.AddHostedService<Forwarder>().AddSingleton<IHostedService>(between));
+
+        Assert.Equal(20, outbox.Forwarded);
+    }
+
+    /// <summary>Stops a silo with 20 grains, each of which writes a message.</summary>
+    private async Task<Outbox> ShutDownAsync(Action<IServiceCollection> add)
+    {
         var outbox = new Outbox();
-        using var host = await cluster.StartAsync(Role.Silo, Order.OrleansStopsFirst, services =>
-            services.AddSingleton(outbox).Add(new(typeof(IHostedService), type, lifetime)));
+        using var host = await cluster.StartAsync(
+            Role.Silo, Order.OrleansStopsFirst, services => add(services.AddSingleton(outbox)));
         await outbox.Begun.Task.Soon();
         var grains = host.Services.GetRequiredService<IGrainFactory>();
         for (var number = 0; number < 20; number++)
@@ -29,8 +59,7 @@ public sealed class ForwardingServiceTests(ShutdownCluster cluster) : IClassFixt
         }
 
         await host.StopAsync().Soon();
-
-        Assert.Equal((count, 20 - count), (outbox.Forwarded, outbox.Messages.Reader.Count));
+        return outbox;
     }
 
     private class Forwarder(ILockClient locks, Outbox outbox) : LockBackgroundService(locks, $"out/{Guid.NewGuid():N}")

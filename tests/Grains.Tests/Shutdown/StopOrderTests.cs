@@ -66,7 +66,7 @@ public sealed class StopOrderTests(ShutdownCluster cluster) : IClassFixture<Shut
     [InlineData("Shop", "OpenTelemetry.Shop")]
     public async Task Stop_OfALaterServiceInALibrarysNamespace_FindsTheHolderRunning(string assembly, string space)
     {
-        var dependent = DependentServiceIn(assembly, space);
+        var dependent = DependentService.In(assembly, space, _work);
         using var host = await cluster.StartAsync(Role.Client, Order.OrleansStopsFirst, services =>
         {
             _work.AddTo(services, Kind.Service);
@@ -104,29 +104,33 @@ public sealed class StopOrderTests(ShutdownCluster cluster) : IClassFixture<Shut
         await cluster.UntilFreeAsync(_work.Key);
     }
 
-    /// <summary>Creates the service of an application that has the given names.</summary>
-    private DependentService DependentServiceIn(string assembly, string space)
-    {
-        var type = AssemblyBuilder.DefineDynamicAssembly(new(assembly), AssemblyBuilderAccess.Run)
-            .DefineDynamicModule(assembly)
-            .DefineType($"{space}.Service", TypeAttributes.Public, typeof(DependentService));
-        var code = type.DefineConstructor(MethodAttributes.Public, CallingConventions.HasThis, [typeof(GatedWork)])
-            .GetILGenerator();
-        code.Emit(OpCodes.Ldarg_0);
-        code.Emit(OpCodes.Ldarg_1);
-        code.Emit(OpCodes.Call, typeof(DependentService).GetConstructors().Single());
-        code.Emit(OpCodes.Ret);
-        return (DependentService)Activator.CreateInstance(type.CreateType(), _work)!;
-    }
-
     public class DependentService(GatedWork work) : IHostedService
     {
         public bool WasHolderRunning { get; private set; }
+
+        public int Stops { get; private set; }
+
+        /// <summary>Creates the service of an application that has the given names.</summary>
+        public static DependentService In(string assembly, string space, GatedWork work)
+        {
+            var type = AssemblyBuilder.DefineDynamicAssembly(new(assembly), AssemblyBuilderAccess.Run)
+                .DefineDynamicModule(assembly)
+                .DefineType($"{space}.Service", TypeAttributes.Public, typeof(DependentService));
+            var code = type
+                .DefineConstructor(MethodAttributes.Public, CallingConventions.HasThis, [typeof(GatedWork)])
+                .GetILGenerator();
+            code.Emit(OpCodes.Ldarg_0);
+            code.Emit(OpCodes.Ldarg_1);
+            code.Emit(OpCodes.Call, typeof(DependentService).GetConstructors().Single());
+            code.Emit(OpCodes.Ret);
+            return (DependentService)Activator.CreateInstance(type.CreateType(), work)!;
+        }
 
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken)
         {
+            Stops++;
             WasHolderRunning = !work.Cancelled.Task.IsCompleted;
             return Task.CompletedTask;
         }
