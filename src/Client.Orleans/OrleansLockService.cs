@@ -92,9 +92,9 @@ public sealed partial class OrleansLockService
         var sent = _time.Monotonic();
         var call = LockCall.Of(
             static (grain, it) => it.hold is { } named
-                ? ConfirmEncoding.SendAsync(grain, it.lease, named)
+                ? ConfirmEncoding.SendAsync(grain, it.lease, named, it.transport.FeaturesOf(grain))
                 : grain.ConfirmAsync(it.lease.ToBits()),
-            (lease, hold));
+            (lease, hold, transport: _transport));
         var (result, cause) = await _transport.CallAsync(call, key, cancellationToken);
         return result is null ? new(RenewOutcome.Unavailable, Cause: cause) : OrleansRenewer.Read(result, sent);
     }
@@ -145,7 +145,8 @@ public sealed partial class OrleansLockService
         LockKey key, LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default)
     {
         var call = LockCall.Of(
-            static (grain, it) => LetExpireEncoding.SendAsync(grain, it.lease, it.hold), (lease, hold));
+            static (grain, it) => LetExpireEncoding.SendAsync(grain, it.lease, it.hold, it.transport.FeaturesOf(grain)),
+            (lease, hold, transport: _transport));
         var (result, _) = await _transport.CallAsync(
             call with { MayRunTwice = IdentifiesHold(hold) }, key, cancellationToken);
         return LetExpireEncoding.OutcomeOf(result);
@@ -166,7 +167,10 @@ public sealed partial class OrleansLockService
         {
             var answer = OrleansCallerContext.CallAsync(
                 id => _transport.SendAsync(
-                    key, grain => isTimeout ? TimedOutCancelEncoding.SendAsync(grain, id) : grain.CancelAsync(id)),
+                    key,
+                    grain => isTimeout
+                        ? TimedOutCancelEncoding.SendAsync(grain, id, _transport.FeaturesOf(grain))
+                        : grain.CancelAsync(id)),
                 request.Value);
             return await answer.AsTask().Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }

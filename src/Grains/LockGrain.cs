@@ -17,6 +17,7 @@ namespace LockActors.Grains;
 [PreferLocalByDefault]
 [SecondRows]
 [StoredHolds]
+[TextEntries]
 internal sealed class LockGrain(IGrainContext context, LockGrainServices services)
     : LockGrainBase(context, services), IGrainBase, IGrainMigrationParticipant, IActorActivation
 {

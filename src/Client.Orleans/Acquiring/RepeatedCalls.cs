@@ -23,8 +23,9 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
     /// cancellation would also release the standby's grant, if the grain has loaded that.</summary>
     public async Task DetachAsync(AcquireCall call)
     {
-        ServedElsewhereEncoding.Mark(call.RequestId);
-        await transport.GrainOf(key).DetachAsync(call.RequestId, call.Ask).ConfigureAwait(false);
+        var grain = transport.GrainOf(key);
+        ServedElsewhereEncoding.Mark(call.RequestId, transport.FeaturesOf(grain));
+        await grain.DetachAsync(call.RequestId, call.Ask).ConfigureAwait(false);
     }
 
     private async Task UndoAsync(AcquireCall call, Task<AcquireResult> answer)
@@ -62,8 +63,8 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
     /// key can be unavailable, and its silo can pause again.</summary>
     private async Task<AcquireResult> AskAgainAsync(AcquireCall call)
     {
-        ServedElsewhereEncoding.Mark(call.RequestId);
         var grain = transport.GrainOf(key);
+        ServedElsewhereEncoding.Mark(call.RequestId, transport.FeaturesOf(grain));
         var wasQueued = false;
         for (var attempt = 1; ; attempt++)
         {

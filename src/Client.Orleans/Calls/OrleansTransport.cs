@@ -1,5 +1,6 @@
 using LockActors.Contracts;
 using LockActors.Monitoring;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Client.Orleans;
 
@@ -12,6 +13,7 @@ internal sealed class OrleansTransport : IDisposable
     private readonly LockGrains _locks;
     private readonly ObserverReference _observer;
     private LockRouter? _router;
+    private IClusterManifestProvider? _manifests;
     private bool _isClosed;
 
     public OrleansTransport(IGrainFactory grains, OrleansLockOptions options, TimeProvider time)
@@ -82,6 +84,12 @@ internal sealed class OrleansTransport : IDisposable
         TracePropagation.Begin();
         return _locks.Of(key.Value);
     }
+
+    /// <summary>Returns what the silos support; null if Orleans did not create the reference.</summary>
+    public ClusterFeatures? FeaturesOf(IAddressable anyGrain) =>
+        (_manifests ??= GrainReferenceServices.Of(anyGrain)?.GetService<IClusterManifestProvider>()) is { } manifests
+            ? ClusterFeatures.Of(manifests.Current)
+            : null;
 
     /// <summary>Returns the router of this process; null if no call can take a detour.</summary>
     public LockRouter? RouterOf(IAddressable anyGrain)

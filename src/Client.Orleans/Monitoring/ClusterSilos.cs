@@ -21,6 +21,9 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
     /// <inheritdoc cref="LockRouter.Findings"/>
     public ClusterSurvey? Survey => Router?.Findings;
 
+    /// <summary>What the silos support; null if Orleans did not create the grain factory.</summary>
+    public ClusterFeatures? Features => Manifests is null ? null : ClusterFeatures.Of(Manifests.Current);
+
     private IServiceProvider? Services => field ??= GrainReferenceServices.Of(grains.GetGrain<IManagementGrain>(0));
 
     private IClusterManifestProvider? Manifests => field ??= Services?.GetService<IClusterManifestProvider>();
@@ -111,8 +114,7 @@ internal sealed class ClusterSilos(IGrainFactory grains, TimeProvider time)
         }
     }
 
-    private bool? IsLockHost(SiloAddress silo) =>
-        Manifests is null ? null : ClusterFeatures.Of(Manifests.Current).IsHost(silo);
+    private bool? IsLockHost(SiloAddress silo) => Features?.IsHost(silo);
 
     private async Task<T> RouteAsync<T>(
         Func<Detour?, Task<T>> send, Func<bool> isHopeless, TimeSpan timeout, CancellationToken cancellationToken)

@@ -121,8 +121,9 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     {
         var silos = await _silos.ActiveAsync(cancellationToken).ConfigureAwait(false);
         var answer = await _silos.CallAsync<ILockMonitorGrain, byte[]>(
-            silos[Random.Shared.Next(silos.Count)], StoreCheckEncoding.SendAsync, cancellationToken)
-            .ConfigureAwait(false);
+            silos[Random.Shared.Next(silos.Count)],
+            grain => StoreCheckEncoding.SendAsync(grain, _silos.Features),
+            cancellationToken).ConfigureAwait(false);
         return answer.Value is { } json
             ? JsonSerializer.Deserialize(json, MonitorJson.Default.StoreFindingsAnswer)!.Findings
             : throw new LockUnavailableException(default, $"the silo {answer.Silo} did not answer");

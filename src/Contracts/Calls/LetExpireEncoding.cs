@@ -9,16 +9,17 @@ internal static class LetExpireEncoding
 
     /// <summary>Makes the call. The method is asynchronous so that the entry does not stay in its caller's context.
     /// </summary>
-    public static async ValueTask<RenewResult> SendAsync(ILockGrain grain, LeaseId lease, RequestId? hold)
+    public static async ValueTask<RenewResult> SendAsync(
+        ILockGrain grain, LeaseId lease, RequestId? hold, ClusterFeatures? cluster)
     {
-        RequestContext.Set(HoldEntry, hold?.Value ?? Guid.Empty);
+        RequestContext.Set(HoldEntry, EntryValues.Of(hold?.Value ?? Guid.Empty, cluster));
         return await grain.RenewAsync(lease.ToBits(), TimeSpan.Zero).ConfigureAwait(false);
     }
 
     /// <summary>Whether the current renewal is a let-expire call, and if so for which hold.</summary>
     public static bool TryRead(TimeSpan ttl, out RequestId? hold)
     {
-        var named = ttl == TimeSpan.Zero ? RequestContext.Get(HoldEntry) as Guid? : null;
+        var named = ttl == TimeSpan.Zero ? EntryValues.ReadId(RequestContext.Get(HoldEntry)) : null;
         hold = named is { } id && id != Guid.Empty ? new RequestId(id) : null;
         return named is not null;
     }

@@ -7,8 +7,9 @@ internal static class ServedElsewhereEncoding
     private const string Entry = "lockactors.served-elsewhere";
 
     /// <summary>Marks the further calls of the calling async method.</summary>
-    public static void Mark(Guid requestId) => RequestContext.Set(Entry, requestId);
+    public static void Mark(Guid requestId, ClusterFeatures? cluster) =>
+        RequestContext.Set(Entry, EntryValues.Of(requestId, cluster));
 
     /// <summary>Whether the current call is marked for a request.</summary>
-    public static bool IsMarked(Guid requestId) => requestId.Equals(RequestContext.Get(Entry));
+    public static bool IsMarked(Guid requestId) => EntryValues.ReadId(RequestContext.Get(Entry)) == requestId;
 }

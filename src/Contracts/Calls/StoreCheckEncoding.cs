@@ -7,13 +7,13 @@ internal static class StoreCheckEncoding
     private const string Entry = "lockactors.store-findings";
 
     /// <summary>Whether the current grain call is such a call.</summary>
-    public static bool IsCurrent => RequestContext.Get(Entry) is true;
+    public static bool IsCurrent => EntryValues.IsTrue(RequestContext.Get(Entry));
 
     /// <summary>Makes the call. The method is asynchronous so that the entry does not stay in its caller's context.
     /// </summary>
-    public static async ValueTask<byte[]?> SendAsync(ILockMonitorGrain grain)
+    public static async ValueTask<byte[]?> SendAsync(ILockMonitorGrain grain, ClusterFeatures? cluster)
     {
-        RequestContext.Set(Entry, true);
+        RequestContext.Set(Entry, EntryValues.TrueFor(cluster));
         return await grain.DescribeAsync(withMasters: false).ConfigureAwait(false);
     }
 }

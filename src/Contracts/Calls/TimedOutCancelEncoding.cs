@@ -7,12 +7,12 @@ internal static class TimedOutCancelEncoding
     private const string Entry = "lockactors.timed-out";
 
     /// <summary>Makes the call. It is asynchronous so that the entry does not stay in its caller's context.</summary>
-    public static async ValueTask<CancelOutcome> SendAsync(ILockGrain grain, Guid requestId)
+    public static async ValueTask<CancelOutcome> SendAsync(ILockGrain grain, Guid requestId, ClusterFeatures? cluster)
     {
-        RequestContext.Set(Entry, requestId);
+        RequestContext.Set(Entry, EntryValues.Of(requestId, cluster));
         return await grain.CancelAsync(requestId).ConfigureAwait(false);
     }
 
     /// <summary>Whether the current call reports the timeout of a request.</summary>
-    public static bool IsTimeoutOf(Guid requestId) => requestId.Equals(RequestContext.Get(Entry));
+    public static bool IsTimeoutOf(Guid requestId) => EntryValues.ReadId(RequestContext.Get(Entry)) == requestId;
 }

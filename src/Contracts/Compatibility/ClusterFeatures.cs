@@ -8,6 +8,7 @@ internal sealed partial class ClusterFeatures
     private static readonly GrainType OfFirstRelease = GrainType.Create("locksilo");
 
     private readonly (bool FirstRelease, bool OneRow, bool HoldsInMemory) _outdated;
+    private readonly (bool Entries, bool Confirmations) _typed;
 
     public bool HasFirstRelease => _outdated.FirstRelease;
 
@@ -16,6 +17,22 @@ internal sealed partial class ClusterFeatures
 
     /// <summary>Whether a silo counts the holds of a scope in memory, as release 0.9 and earlier ones do.</summary>
     public bool HasHoldsInMemory => _outdated.HoldsInMemory;
+
+    /// <summary>Whether a silo reads no ids and flags as text, as release 0.10 and earlier ones do. See
+    /// <see cref="EntryValues"/>.</summary>
+    public bool HasTypedEntries => _typed.Entries;
+
+    /// <summary>Whether a silo reads the hold of a confirmation, but not as text, as release 0.10 does.</summary>
+    public bool HasTypedConfirmations => _typed.Confirmations;
+
+    private static (bool Entries, bool Confirmations) FindSilosWithoutTextEntries(ClusterManifest cluster)
+    {
+        var outdated = cluster.AllGrainManifests
+            .Select(static silo => silo.Grains.GetValueOrDefault(LockGrainTypes.LockType))
+            .Where(static locks => locks?.Properties.ContainsKey(TextEntries) == false)
+            .ToList();
+        return (outdated.Count > 0, outdated.Exists(static locks => locks!.Properties.ContainsKey(StoredHolds)));
+    }
 
     private static (bool FirstRelease, bool OneRow, bool HoldsInMemory) FindOutdatedSilos(ClusterManifest cluster)
     {

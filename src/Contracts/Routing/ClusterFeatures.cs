@@ -14,6 +14,9 @@ internal sealed partial class ClusterFeatures
     /// <summary>The property of a lock grain that keeps the holds of re-entrancy scopes in the store.</summary>
     public const string StoredHolds = "lockactors.stored-holds";
 
+    /// <summary>The property of a lock grain that reads the ids and flags in the request context as text.</summary>
+    public const string TextEntries = "lockactors.text-entries";
+
     /// <summary>The name of <see cref="ILockGrain"/> in the manifest of a silo that references LockActors.</summary>
     public static readonly GrainInterfaceType LockInterface = new("LockActors.ILockGrain");
 
@@ -36,6 +39,7 @@ internal sealed partial class ClusterFeatures
         _restorers = Where(static silo => silo.Interfaces.ContainsKey(RestoreInterface));
         CanRelay = Hosts.Length > 0 && !Hosts.Union(Callers).Except(Routers).Any();
         _outdated = FindOutdatedSilos(cluster);
+        _typed = FindSilosWithoutTextEntries(cluster);
 
         SiloAddress[] Where(Func<GrainManifest, bool> has) =>
             [.. silos.Where(silo => has(silo.Value)).Select(static silo => silo.Key)];

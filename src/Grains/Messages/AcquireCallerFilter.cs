@@ -22,6 +22,12 @@ internal sealed class AcquireCallerFilter : IIncomingGrainCallFilter
     {
         if (context.Grain is not (LockGrainBase or IStandIn))
         {
+            if (context.Grain is SiloBoundGrain)
+            {
+                // The hint has placed the grain. It is no string, which the application's filters may expect.
+                RequestContext.Remove(ContextEntries.PlacementHint);
+            }
+
             return context.Invoke();
         }
 

@@ -62,7 +62,7 @@ public sealed class RepeatedCallsTests : IAsyncLifetime
         await Cluster.TakeOnAsync(0, Key);
         var call = CallOf(LockMode.Exclusive) with { Wait = default };
 
-        ServedElsewhereEncoding.Mark(call.RequestId);
+        ServedElsewhereEncoding.Mark(call.RequestId, cluster: null);
         Assert.Equal(LockOutcome.Busy, (await Grain.AcquireAsync(call)).Outcome);
         Assert.Equal(LockOutcome.Busy, (await Grain.AcquireAsync(call with { RequestId = Guid.NewGuid() })).Outcome);
 
