@@ -29,13 +29,7 @@ public sealed class StoredTests
         await using var redis = await RedisServer.StartAsync();
         await using var plain = await ConnectionMultiplexer.ConnectAsync($"{redis.EndPoint},{PatientRedis.Words}");
         await StoredKeys.LoadAsync(plain.GetDatabase(), release, "leases.redis");
-
-        // The id of the Redis that wrote the keys would look like a failover, after which a journal may be incomplete.
-        await plain.GetDatabase().ScriptEvaluateAsync(
-            """
-            local id = string.match(redis.call('INFO', 'replication'), 'master_replid:(%x+)')
-            for _, key in ipairs(redis.call('KEYS', '*:master')) do redis.call('SETRANGE', key, 0, id) end
-            """);
+        await StoredKeys.AdoptReplicationIdAsync(plain.GetDatabase());
         await using var store = (IAsyncDisposable)RedisLeaseStores.Create(ReplaceableLockSilo.OptionsFor([redis]));
         await using var cluster = await StartAsync((ILeaseStore)store);
 

@@ -49,6 +49,14 @@ public static partial class StoredKeys
         }
     }
 
+    /// <summary>Makes the loaded keys name this Redis. The id of the one that wrote them would look like a failover,
+    /// after which a journal may be incomplete.</summary>
+    public static Task AdoptReplicationIdAsync(IDatabase database) => database.ScriptEvaluateAsync(
+        """
+        local id = string.match(redis.call('INFO', 'replication'), 'master_replid:(%x+)')
+        for _, key in ipairs(redis.call('KEYS', '*:master')) do redis.call('SETRANGE', key, 0, id) end
+        """);
+
     private static HashEntry EntryOf(JsonProperty field) => new(field.Name, field.Value.GetString());
 
     [GeneratedRegex(@"\b\d{13}\b")]
