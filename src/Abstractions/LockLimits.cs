@@ -38,8 +38,9 @@ public sealed partial record LockLimits
     /// 1,024.</summary>
     public int MaxTokenBlock { get; init; } = 64;
 
-    /// <summary>How long a waiter has to confirm a grant that was pushed to it, before the grant expires. Default: 2 s;
-    /// range: 50 ms to 1 minute.</summary>
+    /// <summary>How long a waiter has to confirm a grant that was pushed to it, before the grant expires. An Orleans
+    /// caller whose calls are slow gets one round trip more, up to <see cref="LivenessWindow"/>. Default: 2 s; range:
+    /// 50 ms to 1 minute.</summary>
     public TimeSpan ConfirmWindow { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a disconnected waiter keeps its queue position without repeating its request. Default: 6 s;

@@ -73,7 +73,7 @@ public sealed partial class LockMachine
         if (RecordsHolders && waiter.Request.NeedsConfirm && waiter.MayBeServedElsewhere(_limits, Now)
             && (mayBePushed || HasAskedBefore(waiter, Now)))
         {
-            waiter.FirstValidity = Earlier(waiter.FirstValidity, _limits.ConfirmWindow);
+            waiter.FirstValidity = Earlier(waiter.FirstValidity, waiter.Delay.ConfirmWindow(_limits, Now));
         }
     }
 
@@ -115,7 +115,7 @@ public sealed partial class LockMachine
             OnLeaseWritten(effect);
             if (winner.Request.AlwaysConfirms && !holder.Confirmed)
             {
-                Scope?.AwaitConfirmation(winner.Id, ConfirmDeadline);
+                Scope?.AwaitConfirmation(winner.Id, ConfirmDeadlineFor(winner.Delay));
             }
 
             var validity = Earlier(effect.Ttl, winner.FirstValidity);
@@ -406,7 +406,7 @@ public sealed partial class LockMachine
     private Holder Admit(Waiter waiter, TimeSpan servedAt)
     {
         var token = _holders.NextToken(ref _lease, ref _tokens, At);
-        var holder = _holders.Admit(waiter, _lease, token, Earlier(_lease.Deadline, ConfirmDeadline));
+        var holder = _holders.Admit(waiter, _lease, token, Earlier(_lease.Deadline, ConfirmDeadlineFor(waiter.Delay)));
         holder.GrantedAt = Now;
         holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
         holder.HasAskedBefore = HasAskedBefore(waiter, servedAt);
@@ -450,7 +450,7 @@ public sealed partial class LockMachine
         Scope?.OnReentered(request.Id);
         if (isProvisional && request.AlwaysConfirms)
         {
-            Scope?.AwaitConfirmation(request.Id, ConfirmDeadline);
+            Scope?.AwaitConfirmation(request.Id, ConfirmDeadlineFor(acquire.Delay));
         }
 
         NoteHolder(LockEventKind.Reentered, holder, request.Id);
@@ -480,7 +480,8 @@ public sealed partial class LockMachine
     {
         if (!holder.HasValidity || Scope?.HasUnwritten == true)
         {
-            _renewals.Add(asked with { ConfirmWindow = RecordsHolders ? _limits.ConfirmWindow : null });
+            var window = (asked.Reentry?.Delay ?? holder.Delay).ConfirmWindow(_limits, Now);
+            _renewals.Add(asked with { ConfirmWindow = RecordsHolders ? window : null });
             return;
         }
 

@@ -47,8 +47,10 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             return new(Superseded);
         }
 
-        long? now = _silo.SharesKeys ? _silo.Time.UnixMicroseconds() : null;
-        if (!GrainMessageMapper.TryRead(call, out var request, out var violation, now)
+        CallArrival? arrival = _silo.SharesKeys
+            ? new(_silo.Time.UnixMicroseconds(), FollowsPause: _silo.Table.IsResuming?.Invoke() == true)
+            : null;
+        if (!GrainMessageMapper.TryRead(call, out var request, out var violation, arrival)
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
         {
             _silo.Table.Outcomes.RecordRejection(_key, call.Ttl, violation);

@@ -3,6 +3,7 @@ using LockActors.Simulation.Jobs;
 using LockActors.Simulation.Restoring;
 using LockActors.Simulation.Routing;
 using LockActors.Simulation.Sharing;
+using LockActors.Simulation.SlowCalls;
 using LockActors.Simulation.Unrouted;
 using LockActors.TestKit.Histories;
 
@@ -10,8 +11,8 @@ namespace LockActors.Simulation;
 
 /// <summary>Runs a range of seeds of the simulation in a process whose thread pool has one thread, and names the
 /// first that fail. One seed alone tells what happened last. After the word "jobs", it simulates scheduled
-/// jobs. After the word "all", it does not stop at the fifth failure. Without arguments, it reads them from each
-/// line of its input, until a range fails.</summary>
+/// jobs, and after "slow" a <see cref="SlowCallScenario"/>. After the word "all", it does not stop at the fifth
+/// failure. Without arguments, it reads them from each line of its input, until a range fails.</summary>
 internal static class Program
 {
     /// <summary>The line that follows the report of a range from the input.</summary>
@@ -44,6 +45,8 @@ internal static class Program
         var seeds = Seeds.Parse(args[^1]);
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
+            : args is ["slow", var scenario, _]
+                ? SlowCallSimulation.RunAsync(Enum.Parse<SlowCallScenario>(scenario), seeds)
             : seeds.First >= RestoreSimulation.FirstSeed ? RunRestoringAsync(seeds)
             : seeds.First >= RoutingSimulation.FirstSeed ? RunRoutingAsync(seeds)
             : seeds.First >= UnroutedSettings.FirstSeed ? UnroutedReport.RunAsync(seeds, listsAll: args is ["all", _])

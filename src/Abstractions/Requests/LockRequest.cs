@@ -116,6 +116,10 @@ public sealed partial record LockRequest
     /// a caller that <see cref="AlwaysConfirms"/> has such calls.</summary>
     internal bool IsOverdue { get; init; }
 
+    /// <summary>How long the caller's calls take, if that is longer than <see cref="OverdueAfter"/>; otherwise zero.
+    /// A provisional grant waits that much longer for its confirmation.</summary>
+    internal TimeSpan RoundTrip { get; init; }
+
     /// <summary>Whether this call, which does not say when it was sent, has reached a silo that was silent a moment
     /// ago. A standby may have served it.</summary>
     internal bool FollowsSilence { get; init; }

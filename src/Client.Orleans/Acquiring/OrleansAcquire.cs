@@ -42,6 +42,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private bool _wasEverUnanswered;
     private bool _wasQueued;
     private long _offeredAt;
+    private TimeSpan _roundTrip;
 
     /// <summary>The failure of the lease store that the grain reported last, and has counted itself.</summary>
     private string? _storeFailure;
@@ -118,6 +119,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     protected override bool MayHaveLeftSomething => _wasEverUnanswered || Request.IsReentrant;
 
     protected override bool NamesItsHold => Request.IsReentrant && AlwaysConfirms(Request);
+
+    protected override TimeSpan RoundTrip => _roundTrip;
 
     /// <summary>Whether a call stays open for the grant. The grain confirms such a grant at once, so this does not suit
     /// a request whose caller may leave without cancelling it.</summary>
@@ -380,6 +383,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             call = call with { WaitedFor = AcquireSchedule.WaitedFor(Request, sent - _madeAt) };
         }
 
+        if (_roundTrip > TimeSpan.Zero && AlwaysConfirms(Request))
+        {
+            call = call with { RoundTrip = _roundTrip };
+        }
+
         AcquireResult? result = null;
         string? cause;
         var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
@@ -418,6 +426,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 
+        NoteRoundTrip(Time.Monotonic() - sent - (result.Outcome == LockOutcome.Queued ? call.Hold : TimeSpan.Zero));
         _storeFailure = result.Field is null ? result.Message : null;
         if (result.Outcome == LockOutcome.Queued)
         {
@@ -435,6 +444,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
                 IsOverloaded = result.Details is { IsOverloaded: true },
             };
     }
+
+    /// <summary>Keeps the duration of an answered call. It is never zero, which a grain reads as unknown.</summary>
+    private void NoteRoundTrip(TimeSpan duration) => _roundTrip = duration > Moment ? duration : Moment;
 
     private LockGrant Receive(GrantNotice notice, TimeSpan countedFrom)
     {

@@ -141,4 +141,9 @@ public sealed partial record AcquireCall
     /// <summary>The <see cref="GrantNotice.OfferedAt"/> of the upgrade that this call takes, or 0.</summary>
     [Id(29)]
     internal long OfferedAt { get; init; }
+
+    /// <summary>How long the request's previous call took, by the caller's monotonic clock. It is zero in the first
+    /// call, and unless the caller <see cref="LockRequest.AlwaysConfirms"/>.</summary>
+    [Id(30)]
+    internal TimeSpan RoundTrip { get; init; }
 }

@@ -33,6 +33,9 @@ internal sealed class Holder
 
     public bool Confirmed = true;
 
+    /// <summary>The delay of the call that it was granted for, which lengthens its confirm window.</summary>
+    public CallerDelay Delay;
+
     /// <summary>Whether the journal has it only for the confirm window, so that its confirmation must be written.
     /// </summary>
     public bool HasShortRecord;
@@ -253,6 +256,7 @@ internal sealed class Holder
     {
         Name = default;
         Scope = default;
+        Delay = default;
         Awaits = null;
         LossListener = null;
         _more = null;

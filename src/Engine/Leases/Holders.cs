@@ -99,6 +99,7 @@ internal struct Holders()
         holder.Name = request.Holder;
         holder.Scope = request.ReentrancyScope;
         holder.GrantedTo = waiter.Call;
+        holder.Delay = waiter.Delay;
         holder.ApiKeyName = request.ApiKeyName;
         holder.TraceId = request.TraceId;
         holder.Silo = request.CallerSilo;

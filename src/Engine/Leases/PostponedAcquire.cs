@@ -6,9 +6,10 @@ namespace LockActors.Engine;
 internal readonly record struct PostponedAcquire(LockRequest Request, LeaseId NewLease, TimeSpan Since)
 {
     public PostponedAcquire(Waiter waiter)
-        : this(waiter.Request, waiter.Own, waiter.Since)
-    {
-    }
+        : this(waiter.Request, waiter.Own, waiter.Since) => Delay = waiter.Delay;
+
+    /// <summary>The delay of the request's latest call.</summary>
+    public CallerDelay Delay { get; } = new(Request.RoundTrip, Since);
 
     /// <summary>The request, which may have become overdue meanwhile.</summary>
     public LockRequest RequestAt(TimeSpan now) =>

@@ -102,6 +102,8 @@ internal sealed class Waiter
 
     private TimeSpan _calledAt;
 
+    private TimeSpan _roundTrip;
+
     private string? _name;
 
     public Waiter? Previous;
@@ -111,6 +113,9 @@ internal sealed class Waiter
 
     /// <summary>Whether it is a try-acquire, which is granted at once or refused.</summary>
     public bool NoWait => WaitUntil == Never;
+
+    /// <summary>The delay of its latest call.</summary>
+    public CallerDelay Delay => new(_roundTrip, _calledAt);
 
     public bool HasOpenCall => !Call.IsNone;
 
@@ -165,6 +170,7 @@ internal sealed class Waiter
         IsDisconnected = false;
         IsServedElsewhere = false;
         _calledAt = now;
+        _roundTrip = request.RoundTrip;
         IsRerouted = request.IsOverdue || request.FollowsSilence || request.Standby != StandbyKind.None;
 
         // A try-acquire does not stay for its offer, so any offer that it takes counts.

@@ -10,10 +10,6 @@ internal static class GrainMessageMapper
     /// <summary>The longest long poll. Grain calls time out after 30 s by default.</summary>
     private static readonly TimeSpan MaxLongPoll = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long the offer of an upgrade can be taken. The caller of a later call may have given up its upgrade
-    /// at a standby.</summary>
-    private static readonly TimeSpan OfferLifetime = TimeSpan.FromSeconds(1);
-
     /// <summary>Converts the waiting calls of a migrated grain, each with the time that it has waited.</summary>
     public static IEnumerable<LockRequest> Read(IEnumerable<AcquireCall> calls, IEnumerable<TimeSpan> waited)
     {
@@ -29,12 +25,12 @@ internal static class GrainMessageMapper
     /// <summary>The holder name that a call carries, or null.</summary>
     public static string? HolderOf(AcquireCall call) => call.Holder ?? call.OwnerAsHolder();
 
-    /// <param name="now">The wall clock in microseconds, or null if no other activation can serve the request.</param>
+    /// <param name="arrival">Null if no other activation can serve the request.</param>
     public static bool TryRead(
         AcquireCall call,
         [NotNullWhen(true)] out LockRequest? request,
         [NotNullWhen(false)] out LimitViolation? violation,
-        long? now = null)
+        CallArrival? arrival = null)
     {
         request = null;
         HolderName holder = default;
@@ -67,9 +63,10 @@ internal static class GrainMessageMapper
             Hold = new TimeSpan(Math.Clamp(call.Hold.Ticks, 0, MaxLongPoll.Ticks)),
             TokenBlock = call.TokenBlock,
             NeedsConfirm = true,
-            AlwaysConfirms = now is not null && call.AskedAt != 0,
-            IsOverdue = call.AskedAt != 0 && now is { } arrival && IsOverdue(call, arrival),
-            TakesOffer = call.OfferedAt != 0 && !(now - OfferLifetime.TotalMicroseconds > call.OfferedAt),
+            AlwaysConfirms = arrival is not null && call.AskedAt != 0,
+            IsOverdue = arrival?.IsOverdue(call) == true,
+            RoundTrip = RoundTripOf(call, arrival),
+            TakesOffer = call.OfferedAt != 0 && arrival?.MayTakeOffer(call) != false,
             Caller = call,
             IsExtra = call.IsExtra,
             Backlog = call.BacklogId == 0 ? null : new ReportedBacklog(call.BacklogId, call.BacklogCount),
@@ -142,11 +139,12 @@ internal static class GrainMessageMapper
         OfferedAt = grant.Confirmed ? 0 : time.UnixMicroseconds(),
     };
 
-    /// <summary>Whether a call has taken too long to arrive. A call from the future counts too, because the caller's
-    /// clock could hide a delay.</summary>
-    private static bool IsOverdue(AcquireCall call, long now) =>
-        Math.Abs((double)now - call.AskedAt - call.WaitedFor.TotalMicroseconds)
-            > LockRequest.OverdueAfter.TotalMicroseconds;
+    /// <summary>Returns the <see cref="LockRequest.RoundTrip"/>. The caller's measurement is preferred, because it does
+    /// not depend on the wall clocks of two machines.</summary>
+    private static TimeSpan RoundTripOf(AcquireCall call, CallArrival? arrival) =>
+        call.RoundTrip > LockRequest.OverdueAfter ? call.RoundTrip
+        : call.RoundTrip > TimeSpan.Zero ? TimeSpan.Zero
+        : arrival?.EstimateRoundTrip(call) ?? TimeSpan.Zero;
 
     private static TimeSpan Left(TimeSpan countedFrom, TimeSpan validFor, TimeProvider time)
     {

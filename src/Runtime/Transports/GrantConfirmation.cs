@@ -22,6 +22,9 @@ internal sealed class GrantConfirmation(
     private Task<RenewReply>? _answer;
     private string? _cause;
 
+    /// <summary>How long the call for the grant took. A confirmation may take as long. Default: zero.</summary>
+    public TimeSpan RoundTrip { get; init; }
+
     /// <summary>Combines a grant with the reply to its confirmation.</summary>
     public static AcquireReply Combine(LockGrant grant, in RenewReply confirm) => confirm.Outcome switch
     {
@@ -44,7 +47,7 @@ internal sealed class GrantConfirmation(
     {
         var now = time.Monotonic();
         var whileWaiting = waitUntil - now < grant.Ttl ? waitUntil : now + grant.Ttl;
-        var until = new[] { whileWaiting, grant.ValidUntil, now + LeastTime }.Max();
+        var until = new[] { whileWaiting, grant.ValidUntil, now + RoundTrip + LeastTime }.Max();
         var retries = new RetryLoop(time, IsAnsweredAsync, static _ => { }) { HedgeAfter = HedgeAfter };
         if (await retries.RunAsync(until, cancellationToken).ConfigureAwait(false) && _answer is not null)
         {

@@ -55,6 +55,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// </summary>
     protected virtual bool NamesItsHold => false;
 
+    /// <summary>How long the latest attempt took, without its long poll. Default: zero, it is unknown.</summary>
+    protected virtual TimeSpan RoundTrip => TimeSpan.Zero;
+
     /// <summary>Whether an attempt's reply can be returned to the caller unchanged.</summary>
     public static bool IsFinal(LockRequest request, in AcquireReply reply, TimeSpan now) =>
         reply.IsGranted
@@ -240,7 +243,10 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
             () => request.OutlivesCall || cancellationToken.IsCancellationRequested ? Task.CompletedTask : UndoAsync(),
             () => ReleaseUnusedAsync(grant.LeaseId),
             time,
-            () => IsShutDown).RunAsync(_schedule.AnswerBy, cancellationToken);
+            () => IsShutDown)
+        {
+            RoundTrip = RoundTrip,
+        }.RunAsync(_schedule.AnswerBy, cancellationToken);
 
     /// <summary>Unlike a cancellation, a release makes the grain look for the lease in the store. A caller that polls
     /// by itself may still get that lease, and an upgrade has that of its reader.</summary>

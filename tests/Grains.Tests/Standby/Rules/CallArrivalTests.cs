@@ -1,0 +1,48 @@
+using LockActors.Contracts;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>A silo gives more time to a caller whose calls are slow, but not to a call that its own pause has delayed.
+/// </summary>
+public sealed class CallArrivalTests
+{
+    private const long Now = 1_800_000_000_000_000;
+
+    [Theory]
+    [InlineData(0.3, 0, false, 0)]
+    [InlineData(2.5, 0, false, 5)]
+    [InlineData(-2.5, 0, false, 5)]
+    [InlineData(2.5, 0, true, 0)]
+    [InlineData(60, 0.01, false, 0)]
+    [InlineData(0, 2.5, false, 2.5)]
+    [InlineData(9, 2.5, true, 2.5)]
+    [InlineData(-1e12, 0, false, 20)]
+    public void Read_OfALateCall_PrefersTheMeasuredRoundTrip(double age, double measured, bool wasPaused, double result)
+    {
+        var call = new AcquireCall { AskedAt = Ago(age), RoundTrip = TimeSpan.FromSeconds(measured) };
+
+        Assert.Equal(TimeSpan.FromSeconds(result), Read(call, wasPaused).RoundTrip);
+    }
+
+    [Theory]
+    [InlineData(0.9, 0, false, true)]
+    [InlineData(1.2, 0.01, false, false)]
+    [InlineData(1.2, 1.2, false, true)]
+    [InlineData(1.2, 1.2, true, false)]
+    [InlineData(2.5, 1.2, false, false)]
+    [InlineData(11, 60, false, false)]
+    public void Offer_IsTaken_OnlyWithinAboutOneRoundTrip(double age, double measured, bool wasPaused, bool isTaken)
+    {
+        var call = new AcquireCall { AskedAt = Now, OfferedAt = Ago(age), RoundTrip = TimeSpan.FromSeconds(measured) };
+
+        Assert.Equal(isTaken, Read(call, wasPaused).TakesOffer);
+    }
+
+    private static long Ago(double seconds) => Now - (long)(seconds * 1e6);
+
+    private static LockRequest Read(AcquireCall call, bool wasPaused)
+    {
+        Assert.True(GrainMessageMapper.TryRead(call, out var request, out _, new(Now, wasPaused)));
+        return request;
+    }
+}
