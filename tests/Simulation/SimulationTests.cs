@@ -39,6 +39,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("200000885")]
     [InlineData("200001404")]
     [InlineData("200001617")]
+    [InlineData("200524162")]
     [InlineData("201000001-201000110")]
     [InlineData("201000216")]
     [InlineData("201000437")]

@@ -69,6 +69,13 @@ public abstract class GrainAndStandby
     private protected Answer Release(Rig at, LeaseId lease, int hold) =>
         Key.Run(at, rig => rig.Release(lease, Some.Request(hold))).Only(AnswerKind.Released);
 
+    /// <summary>Lets time pass, in which no activation runs.</summary>
+    private protected void Pass(double seconds)
+    {
+        Key.Now += TimeSpan.FromSeconds(seconds);
+        Grain.Now = Standby.Now = Key.Now;
+    }
+
     /// <summary>Lets the confirm window end at one activation.</summary>
     private protected void PassConfirmWindow(Rig at)
     {
