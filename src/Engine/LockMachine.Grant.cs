@@ -140,6 +140,7 @@ public sealed partial class LockMachine
 
     private void OnLeaseWritten(in StoreEffect grant)
     {
+        _tokens.OnStored(grant.Token);
         _tokens.LastOfWriter = grant.Lease.IsOfGroup ? _tokens.LastOfWriter : grant.LastToken;
         _scope = ConsultsStore && !_lease.Scope.IsNone
             ? ScopeRecorder.OfGrant(grant, hasJournal: RecordsHolders)

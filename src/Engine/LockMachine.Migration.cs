@@ -364,7 +364,9 @@ public sealed partial class LockMachine
             : default;
         var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
         ForgetLease();
-        if (found is not null)
+
+        // The holds of a superseded lease would get its old token. It blocks the key like the lease of another client.
+        if (found is not null && !_tokens.IsSuperseded(found))
         {
             _pause.OnOutsideEnded();
             Adopt(found, fence, _store.Since);

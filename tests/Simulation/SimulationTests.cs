@@ -40,6 +40,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("200001404")]
     [InlineData("200001617")]
     [InlineData("200524162")]
+    [InlineData("200527221")]
     [InlineData("201000001-201000110")]
     [InlineData("201000216")]
     [InlineData("201000437")]

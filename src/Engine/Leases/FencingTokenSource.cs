@@ -18,6 +18,9 @@ internal struct FencingTokenSource
     private long _last;
     private long _latestTime;
 
+    /// <summary>The first token of the latest lease that the store has written or extended for this machine.</summary>
+    private long _firstOfLatestLease;
+
     public readonly FencingToken Last => new(_last);
 
     /// <summary>The token of the last exclusive lease that was granted here.</summary>
@@ -38,6 +41,14 @@ internal struct FencingTokenSource
     public void See(Moment now) => _latestTime = Math.Max(_latestTime, now.UnixMicroseconds);
 
     public void RaiseTo(long token) => _last = Math.Max(_last, token);
+
+    /// <summary>Records that the store has written or extended a lease, so that all earlier ones have ended.</summary>
+    public void OnStored(FencingToken first) => _firstOfLatestLease = Math.Max(_firstOfLatestLease, first.Value);
+
+    /// <summary>Whether a lease is exclusive, and a later one has been stored since. It can then be in the store only
+    /// because it was restored from outdated memory or from a snapshot.</summary>
+    public readonly bool IsSuperseded(RestoredLease found) =>
+        !found.Lease.IsOfGroup && found.Token.Value < _firstOfLatestLease;
 
     public FencingToken Next(Moment now) => new(_last = Math.Max(_last + 1, now.UnixMicroseconds));
 

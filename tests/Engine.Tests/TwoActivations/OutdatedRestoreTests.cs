@@ -39,6 +39,39 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.True(Acquire(Grain, Request(3, LockMode.Shared)).Token > writer.Token);
     }
 
+    /// <summary>The grain cannot remove the lease, because it does not know that all of its holds have ended.
+    /// </summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive, true)]
+    [InlineData(LockMode.Exclusive, false)]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    public void Scope_WhoseOutdatedLeaseIsRestored_DoesNotReenterIt(LockMode laterMode, bool isLaterGrantedByGrain)
+    {
+        Release(Key.Start(), Hold(Standby, InScope(1)), 1);
+        var later = Hold(isLaterGrantedByGrain ? Grain : Key.Start(), Request(2, laterMode));
+        Renew(Grain, later);
+        Release(Grain, later, 2);
+        LoseDataAndRestoreAtStandby();
+
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, InScope(3)).Kind);
+
+        Pass(31);
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, InScope(4)).Kind);
+    }
+
+    [Fact]
+    public void Confirmation_OfAHoldOfTheOutdatedLease_IsRefused()
+    {
+        var outdated = Hold(Standby, InScope(1));
+        Release(Key.Start(), outdated, 1);
+        Release(Grain, Hold(Grain, Request(2)), 2);
+        LoseDataAndRestoreAtStandby();
+        Assert.Equal(AnswerKind.Granted, Acquire(Standby, Overdue(InScope(3))).Kind);
+
+        Assert.Equal(AnswerKind.Lost, Key.Ask(Grain, rig => rig.Confirm(outdated, InScope(3).Id)));
+    }
+
     private void LoseDataAndRestoreAtStandby()
     {
         Key.GoBackTo(new());
