@@ -362,7 +362,7 @@ public sealed partial class LockMachine
     /// allowed only for a reader of a hot lock.</summary>
     private bool TryAnswerWithoutWrite(in RenewalRequest asked, Holder holder)
     {
-        if (Recorder?.Defers(holder.Lease) == false || MustPoll || !TryExtendValidity(asked))
+        if (Recorder?.Defers(holder.Lease) == false || !TryExtendValidity(asked))
         {
             return false;
         }

@@ -77,18 +77,17 @@ public sealed class UnansweredJoinTests
         Assert.Equal(new CallId(rig.LastCall), granted.Call);
     }
 
-    /// <summary>The first call waits for a poll of the store. Its repetition needs none, and is granted.</summary>
+    /// <summary>The first call waits for a longer lease. Its repetition asks for less, and is granted.</summary>
     [Fact]
     public void Reader_WhoseRepeatedRequestWasGranted_StaysAHolderWhenAnotherJoinIsUndone()
     {
         var rig = Rig.OnStore(sharesReaders: true);
         rig.Read(1);
         rig.Placed().Only(AnswerKind.Granted);
-        rig.Advance(1);
         rig.Renew(Some.Lease(9));
-        Assert.Empty(rig.Read(2, wait: 1));
+        Assert.Empty(rig.Read(2, wait: 1, ttl: 60));
         rig.Read(2, wait: 1).Only(AnswerKind.Granted);
-        Assert.Empty(rig.Read(3, wait: 1));
+        Assert.Empty(rig.Read(3, wait: 1, ttl: 60));
 
         rig.Advance(3).To(3, AnswerKind.TimedOut);
 
