@@ -16,6 +16,9 @@ internal sealed class LoadRequest
     /// <summary>The command to run once the store has answered; null when the caller only wants the result.</summary>
     public Action? Command { get; init; }
 
+    /// <summary>Whether the command runs even if the load fails, as long as its lease is held here.</summary>
+    public bool RunsIfLoadFails { get; init; }
+
     /// <summary>Whether to revoke the lease that is found.</summary>
     public bool Revokes { get; init; }
 
