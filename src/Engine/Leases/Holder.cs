@@ -59,6 +59,10 @@ internal sealed class Holder
     /// <summary>Whether it has joined a hot read lock, and no journal lists it yet.</summary>
     public bool IsUnrecorded;
 
+    /// <summary>Whether it holds an exclusive lease and is done, and no store call has carried that mark yet.
+    /// </summary>
+    public bool HasUnsentDoneMark;
+
     /// <summary>Null unless it was resumed as one of the <see cref="UnknownHolders"/>, so that it may have ended
     /// before. It is then the limit that its saved lock named, or 0.</summary>
     public int? UnprovenLimit;
@@ -266,6 +270,7 @@ internal sealed class Holder
         ValidFor = default;
         RecordedUntil = default;
         IsUnrecorded = false;
+        HasUnsentDoneMark = false;
         HasShortRecord = false;
         UnprovenLimit = null;
         FullDeadline = default;

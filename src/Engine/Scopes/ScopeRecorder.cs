@@ -126,13 +126,19 @@ internal sealed class ScopeRecorder(LeaseId lease)
         var strides = _hasReentered && !_hasAnnouncedReentry && !IsGranter;
         var write = extension with
         {
-            OldEpoch = epoch,
-            KnownHolds = KnownHolds(holder),
             MoreTokens = strides ? ReentryStride : _awaitsAcknowledgement ? 1 : extension.MoreTokens,
             IsReentered = extension.IsReentered || _hasReentered,
         };
-        return HasJournal ? write with { Journal = ScopeJournal.Write(StatesOf(holder), write, now) } : write;
+        return AddHolds(write, epoch, holder, now);
     }
+
+    /// <summary>Makes a write depend on the lease's epoch, and adds the journal of the holds to it.</summary>
+    public StoreEffect AddHolds(in StoreEffect write, int epoch, Holder holder, TimeSpan now) => write with
+    {
+        OldEpoch = epoch,
+        KnownHolds = KnownHolds(holder),
+        Journal = HasJournal ? ScopeJournal.Write(StatesOf(holder), write, now) : write.Journal,
+    };
 
     public void OnWritten(in StoreEffect write)
     {

@@ -9,6 +9,10 @@ internal enum StoreCallPurpose
 
     /// <summary>Checks that the store still has the lease.</summary>
     Verify,
+
+    /// <summary>Records that the holder of an exclusive lease is done, and leaves the lease's expiry as it is.
+    /// </summary>
+    MarkDone,
     Upgrade,
     Remove,
     RemoveOverlong,

@@ -140,6 +140,11 @@ public readonly partial record struct StoreEffect
     /// are not recorded.</summary>
     internal HolderJournal? Journal { get; init; }
 
+    /// <summary>Whether this is an extension by zero that also replaces the <see cref="Journal"/> of an exclusive
+    /// lease, if that has its <see cref="OldEpoch"/>. It never moves the expiry, however late it arrives. A store
+    /// without journals only checks that the lease exists.</summary>
+    internal bool WritesOnlyJournal => Verb == StoreVerb.Extend && Ttl == TimeSpan.Zero && Journal is not null;
+
     /// <summary>Whether the lease has been re-entered, which is stored for recovery. Every later extension repeats
     /// it.</summary>
     public bool IsReentered { get; init; }

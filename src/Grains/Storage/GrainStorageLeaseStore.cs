@@ -62,9 +62,12 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
 
-    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) => effect.Ttl == TimeSpan.Zero
-        ? VerifyAsync(key, effect)
-        : ChangeAsync(key, effect, "renew", Extend);
+    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) => effect switch
+    {
+        { WritesOnlyJournal: true } => ChangeAsync(key, effect, "renew", ReplaceJournal),
+        { Ttl.Ticks: 0 } => VerifyAsync(key, effect),
+        _ => ChangeAsync(key, effect, "renew", Extend),
+    };
 
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
         ChangeAsync(key, effect, "release", Remove);
@@ -133,7 +136,8 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
                 return StoreReply.Unanswered(_calls.Failure);
             }
 
-            if (edit(seen, effect, _time.Monotonic(), out var row) is { } refusal)
+            var now = _time.Monotonic();
+            if (edit(seen, effect, now, out var row) is { } refusal)
             {
                 if (isRead)
                 {
@@ -142,6 +146,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
             }
             else
             {
+                _seen.Expect(key, effect.WritesOnlyJournal ? new(row, ETag: null, now) : null);
                 var (outcome, written) = await _calls.WriteAsync(key, verb, row, seen).ConfigureAwait(false);
                 if (outcome == StoreOutcome.Done)
                 {
@@ -266,6 +271,23 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         row.IsReentered |= effect.IsReentered;
         row.TokenBlock += effect.MoreTokens;
         row.Fence = Math.Max(row.Fence, effect.Fence.Value) + effect.MoreTokens;
+        return null;
+    }
+
+    /// <summary>Replaces the journal. A new version of the row starts its TTL anew, so that is set to the time left.
+    /// </summary>
+    private static StoreRefusal? ReplaceJournal(CachedRow seen, in StoreEffect effect, TimeSpan now, out LeaseRow row)
+    {
+        row = seen.Row;
+        if (seen.Lease != effect.Lease || seen.TtlLeft(now) <= TimeSpan.Zero || !IsAsLeft(seen, effect)
+            || effect.Journal!.IsOvertakenBy(seen.Lease, seen.Journal?.Commit.Version ?? 0))
+        {
+            return Missing(seen, now);
+        }
+
+        row = seen.Row.Copy();
+        row.TtlMs = Milliseconds(seen.TtlLeft(now));
+        row.Journal = JournalOf(effect);
         return null;
     }
 

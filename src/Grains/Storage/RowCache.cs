@@ -29,18 +29,34 @@ internal sealed class RowCache(TimeProvider time)
         }
     }
 
-    /// <summary>Caches a row that was just read or written. A version that is already known keeps its first
-    /// time.</summary>
+    /// <summary>Announces a write that renews nothing, so that its TTL counts from before the write.</summary>
+    /// <param name="unrenewed">The row and that time, or null before any other write.</param>
+    public void Expect(LockKey key, CachedRow? unrenewed)
+    {
+        if (_rows.TryGetValue(key, out var entry) && !ReferenceEquals(entry.Expected, unrenewed))
+        {
+            _rows[key] = entry with { Expected = unrenewed };
+        }
+    }
+
+    /// <summary>Caches a row that was just read or written. A version that is already known or expected keeps its
+    /// first time.</summary>
     public CachedRow Note(LockKey key, CachedRow seen)
     {
         var now = time.Monotonic();
-        if (_rows.TryGetValue(key, out var known) && known.Seen.ETag == seen.ETag
-            && known.Seen.Row.Lease == seen.Row.Lease)
+        var isKnown = _rows.TryGetValue(key, out var known) && known.Seen.ETag == seen.ETag
+            && known.Seen.Row.Lease == seen.Row.Lease;
+        if (isKnown)
         {
             seen = seen with { SeenAt = known.Seen.SeenAt };
         }
+        else if (known.Expected is { } expected
+            && (expected.Row.Journal, expected.Row.TtlMs) == (seen.Row.Journal, seen.Row.TtlMs))
+        {
+            seen = seen with { SeenAt = expected.SeenAt };
+        }
 
-        _rows[key] = new Entry(seen, now, InDoubt: false);
+        _rows[key] = new Entry(seen, now, InDoubt: false) { Expected = isKnown ? known.Expected : null };
         if (_rows.Count >= Volatile.Read(ref _pruneAt))
         {
             Prune(now);
@@ -62,5 +78,8 @@ internal sealed class RowCache(TimeProvider time)
         Volatile.Write(ref _pruneAt, Math.Max(PruneFrom, 2 * _rows.Count));
     }
 
-    private readonly record struct Entry(CachedRow Seen, TimeSpan NotedAt, bool InDoubt);
+    private readonly record struct Entry(CachedRow Seen, TimeSpan NotedAt, bool InDoubt)
+    {
+        public CachedRow? Expected { get; init; }
+    }
 }

@@ -135,7 +135,7 @@ internal sealed class LockRow
     public StoreReply Extend(in StoreEffect effect, Guid process, TimeSpan now)
     {
         var own = Find(effect.Lease) ?? Find(effect.Old);
-        if (own is null || effect.Ttl == TimeSpan.Zero)
+        if (own is null || effect is { Ttl.Ticks: 0, WritesOnlyJournal: false })
         {
             return own is null ? Missing(now) : StoreReply.Done;
         }
@@ -146,6 +146,14 @@ internal sealed class LockRow
             || effect.Journal?.IsOvertakenBy(own.Lease, own.JournalVersion) == true)
         {
             return Held(left);
+        }
+
+        if (effect.WritesOnlyJournal)
+        {
+            own.JournalVersion = effect.Journal!.Version;
+            NewJournal = effect.Journal;
+            IsChanged = true;
+            return StoreReply.Done;
         }
 
         if (isRenamed && Leases.Count == 1 && Fence > effect.Fence.Value)

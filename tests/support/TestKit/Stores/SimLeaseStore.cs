@@ -123,7 +123,7 @@ public sealed class SimLeaseStore
             return Missing(now);
         }
 
-        if (effect.Ttl == TimeSpan.Zero)
+        if (effect is { Ttl.Ticks: 0, Journal: null })
         {
             return StoreReply.Done;
         }
