@@ -183,6 +183,8 @@ public sealed partial class LockMachine
             {
                 _deferred.SetHoldsLeft(holder.Count);
             }
+
+            ScopeJournal.MarkDoneHolds(lease, holder);
         }
 
         if (_holders.Count > 0 && _holders.OldestFirst().First() is var oldest)

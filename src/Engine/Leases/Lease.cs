@@ -266,6 +266,15 @@ internal struct Lease
         MayBeLost = MayBeLost,
     };
 
+    /// <summary>Takes over the remaining time that a load has found, after another activation extended the lease.
+    /// </summary>
+    public void OnFoundExtended(TimeSpan left, TimeSpan askedAt, TimeSpan now)
+    {
+        Ttl = left;
+        CountedFrom = askedAt;
+        Deadline = Later(Deadline, Drift.GrantorDeadline(now, left));
+    }
+
     /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {

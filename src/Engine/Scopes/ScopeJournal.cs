@@ -50,6 +50,15 @@ internal static class ScopeJournal
         where hold.Value == HoldState.Done
         select hold.Key;
 
+    /// <summary>Marks those of a holder's holds that the stored lease lists as done.</summary>
+    public static void MarkDoneHolds(RestoredLease lease, Holder holder)
+    {
+        foreach (var hold in lease.Journal is null ? [] : DoneHoldsOf(lease))
+        {
+            holder.MarkDone(hold);
+        }
+    }
+
     /// <summary>Reads the holds of a lease from its journal, or from those of several masters in a row.</summary>
     /// <returns>Null if the journal is missing, damaged or out of date.</returns>
     public static OrderedDictionary<RequestId, HoldState>? Read(RestoredLease lease) =>
