@@ -25,6 +25,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("30000949")]
     [InlineData("40000001-40000060")]
     [InlineData("40500262")]
+    [InlineData("40502308")]
     [InlineData("50000001-50000100")]
     [InlineData("50001180")]
     [InlineData("60000001-60000030")]

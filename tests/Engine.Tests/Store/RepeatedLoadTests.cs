@@ -69,6 +69,27 @@ public class RepeatedLoadTests
         Assert.Equal(StoreVerb.None, _rig.Effect.Verb);
     }
 
+    /// <summary>The store has lost the revoke, and the other service has restored its lease and admitted new holders.
+    /// </summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void SharedLease_OfAnotherServiceThatIsBackAfterItsRevoke_IsRemovedOnlyByAnotherRevoke(bool isSemaphore)
+    {
+        var shared = GrantedElsewhere with { Lease = Some.Lease(7).NewGroup(service: 9, isSemaphore) };
+        var rig = Rig.OnStore(sharesReaders: true);
+        rig.Revoke();
+        rig.Load(shared);
+        rig.Placed().Only(AnswerKind.Revoked);
+
+        rig.Load(shared);
+
+        Assert.Equal(StoreVerb.None, rig.Effect.Verb);
+        rig.Revoke();
+        rig.Load(shared);
+        rig.Placed().Only(AnswerKind.Revoked);
+    }
+
     [Fact]
     public void Revoke_WhenItsLoadFails_StillEndsTheLeaseHere()
     {
