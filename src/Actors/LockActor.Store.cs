@@ -16,6 +16,7 @@ public sealed partial class LockActor
     private ConfiguredValueTaskAwaitable<StoreReply>.ConfiguredValueTaskAwaiter _change;
     private Action? _onReply;
     private StandbyWriteGuard? _standbyGuard;
+    private OutdatedLeaseGuard _outdatedGuard;
 
     /// <summary>Whether the current turn handles a store reply. The first call that such a turn answers resumes right
     /// after it, on the same thread.</summary>
@@ -74,7 +75,12 @@ public sealed partial class LockActor
     {
         try
         {
-            _table.Coordinator?.OnWriting(effect.Ttl);
+            if (_table.Coordinator is { } coordinator)
+            {
+                coordinator.OnWriting(effect.Ttl);
+                _outdatedGuard.OnStoreCall(coordinator);
+            }
+
             if (effect.Verb is StoreVerb.Place or StoreVerb.Replace
                 && _table.GrantGuard?.MayGrantAsync() is { } mayGrant
                 && !(mayGrant.IsCompletedSuccessfully && mayGrant.Result))
@@ -121,7 +127,7 @@ public sealed partial class LockActor
         }
     }
 
-    private Decision ApplyReply_NeedsTurn(in StoreReply reply, Moment now)
+    private Decision ApplyReply_NeedsTurn(StoreReply reply, Moment now)
     {
         _hasStoreFailed |= reply.Outcome == StoreOutcome.Failed;
         _table.HasStoreFailed = reply.Outcome == StoreOutcome.Failed;
@@ -130,6 +136,12 @@ public sealed partial class LockActor
             // The cause of an earlier failure is kept, because a caller may be about to read it.
             _loaded = null;
             return _machine.StoreLoaded(found.Leases, found.Fence, now);
+        }
+
+        if (reply.Outcome == StoreOutcome.Done && _table.Coordinator is not null
+            && _machine.ExtensionInFlight is { } extension)
+        {
+            reply = _outdatedGuard.Check(reply, extension, _table);
         }
 
         _cause = reply.Cause;

@@ -42,6 +42,11 @@ public sealed partial class LockMachine
         || (_store.Purpose == StoreCallPurpose.Renew
             && (_lease.IsUnclaimed || _store.Batch is not null || _renewals.AskForGrant));
 
+    /// <summary>The extension of the held lease that is in flight, or null.</summary>
+    internal LeaseExtension? ExtensionInFlight => _store.Purpose == StoreCallPurpose.Renew && _lease.IsHeld
+        ? _renewals.Describe(_lease)
+        : null;
+
     /// <summary>Whether another activation granted the lease, and no holder has extended it here.</summary>
     internal bool HasUnclaimedLease => _lease.IsUnclaimed;
 

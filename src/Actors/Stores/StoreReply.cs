@@ -34,6 +34,9 @@ public readonly record struct StoreReply(StoreOutcome Outcome, StoreRefusal Refu
     /// lease has not ended in between.</summary>
     internal bool AdmitsNoHolder { get; init; }
 
+    /// <summary>Whether an extension found the lease missing, and has restored it.</summary>
+    internal bool HasRestored { get; init; }
+
     /// <summary>A reply that the change was made.</summary>
     public static StoreReply Done => new(StoreOutcome.Done);
 

@@ -9,6 +9,12 @@ internal interface IRestoreCoordinator
     /// <summary>The number of data losses after which this silo has finished waiting for the others.</summary>
     int SettledLosses { get; }
 
+    /// <summary>Whether this silo extends a grace period now, because a lost lease may be valid and missing.</summary>
+    bool IsExtending { get; }
+
+    /// <summary>The number of such extensions that have ended.</summary>
+    int EndedExtensions { get; }
+
     /// <summary>Reports that a lease is about to be written with a TTL.</summary>
     void OnWriting(TimeSpan ttl);
 

@@ -15,6 +15,26 @@ internal struct PendingRenewals
     public readonly bool AskForGrant =>
         Array.Exists(Asked.ToArray(), static call => !call.Request.IsNone || call.Confirmation is not null);
 
+    /// <summary>Describes the last extension, by the calls that it serves.</summary>
+    public readonly LeaseExtension Describe(in Lease lease)
+    {
+        var servesAcquire = false;
+        var servesRenewal = false;
+        foreach (ref readonly var call in Asked)
+        {
+            servesAcquire |= !call.Request.IsNone;
+            servesRenewal |= call is { Request.IsNone: true, Holder.IsNone: false, Confirmation: null };
+        }
+
+        return new(lease.Token, lease.CountedFrom)
+        {
+            IsShared = lease.Id.IsOfGroup,
+            IsRestore = lease.MayBeLost,
+            ServesAcquire = servesAcquire,
+            ServesRenewal = servesRenewal,
+        };
+    }
+
     public void Add(in RenewalRequest renewal) => _calls.Add(renewal);
 
     /// <summary>Lets the extension in flight serve a repetition of one of its calls.</summary>

@@ -15,14 +15,21 @@ internal sealed class GracePeriodProlonger(
 
     private readonly ConcurrentDictionary<DataLoss, StoreFinding?> _running = new();
     private volatile bool _isDisposed;
-    private int _unsettledLosses;
+    private int _losses;
     private int _settledLosses;
+    private int _endedExtensions;
 
     /// <summary>Until when the leases of silos that crashed before this one started may be valid.</summary>
     public TimeSpan CrashedUntil { get; init; } = TimeSpan.MinValue;
 
     /// <inheritdoc cref="IRestoreCoordinator.SettledLosses"/>
     public int SettledLosses => Volatile.Read(ref _settledLosses);
+
+    /// <inheritdoc cref="IRestoreCoordinator.EndedExtensions"/>
+    public int EndedExtensions => Volatile.Read(ref _endedExtensions);
+
+    /// <inheritdoc cref="IRestoreCoordinator.IsExtending"/>
+    public bool IsExtending => EndedExtensions != Volatile.Read(ref _losses);
 
     /// <summary>A warning for each grace period that is prolonged now.</summary>
     public IEnumerable<StoreFinding> Findings => _running.Values.OfType<StoreFinding>();
@@ -37,14 +44,13 @@ internal sealed class GracePeriodProlonger(
 
     /// <inheritdoc cref="IRestoreCoordinator.MayBeRestoredAsync"/>
     public async ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) =>
-        !await store.ProbeAsync(key).ConfigureAwait(false)
-        || Volatile.Read(ref _unsettledLosses) > 0 || SettledLosses != settledLosses;
+        !await store.ProbeAsync(key).ConfigureAwait(false) || Volatile.Read(ref _losses) != settledLosses;
 
     private void OnDataLoss(DataLoss loss)
     {
         if (_running.TryAdd(loss, null))
         {
-            Interlocked.Increment(ref _unsettledLosses);
+            Interlocked.Increment(ref _losses);
             var prolongation = new GraceProlongation(loss, horizon, peers, CrashedUntil, time);
             BackgroundWork.Watch(BackgroundWork.Detach(() => RunAsync(loss, prolongation)), log.GrainWorkFailed);
         }
@@ -62,7 +68,7 @@ internal sealed class GracePeriodProlonger(
                 if (!isSettled && !prolongation.AwaitsRestores)
                 {
                     isSettled = true;
-                    Settle();
+                    Interlocked.Increment(ref _settledLosses);
                 }
 
                 if (prolongation.Announced is { } announced && announced.Reason != reason)
@@ -78,9 +84,10 @@ internal sealed class GracePeriodProlonger(
         {
             if (!isSettled)
             {
-                Settle();
+                Interlocked.Increment(ref _settledLosses);
             }
 
+            Interlocked.Increment(ref _endedExtensions);
             _running.TryRemove(loss, out _);
             prolongation.Dispose();
         }
@@ -89,12 +96,6 @@ internal sealed class GracePeriodProlonger(
         {
             log.GracePeriodProlongedNoMore();
         }
-    }
-
-    private void Settle()
-    {
-        Interlocked.Increment(ref _settledLosses);
-        Interlocked.Decrement(ref _unsettledLosses);
     }
 
     private void Announce(DataLoss loss, string reason, TimeSpan until)

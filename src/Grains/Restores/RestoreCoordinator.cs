@@ -67,6 +67,10 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
 
     public int SettledLosses => _prolonger.SettledLosses;
 
+    public bool IsExtending => _prolonger.IsExtending;
+
+    public int EndedExtensions => _prolonger.EndedExtensions;
+
     /// <inheritdoc cref="GracePeriodProlonger.Findings"/>
     public IEnumerable<StoreFinding> Findings => _prolonger.Findings;
 

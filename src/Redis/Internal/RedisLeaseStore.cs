@@ -316,8 +316,14 @@ internal sealed class RedisLeaseStore
     private StoreReply ReadChange(LeaseCall call, MasterReply reply)
     {
         Recall(call.Command.Key, reply.Tag);
-        return Reply(reply);
+        return Reply(reply) with { HasRestored = reply.WasMissing };
     }
+
+    /// <summary>Whether an extension has found its lease missing, and no sign that it has ended. A semaphore that was
+    /// restored from outdated memory has raised the fencing counter, so any other lease may be an earlier one.
+    /// </summary>
+    private static bool MayShowDataLoss(in StoreReply reply, in StoreEffect extension) => reply.HasRestored
+        || (reply.Outcome == StoreOutcome.Refused && (IsHeldByOther(reply) || reply.Refusal.Fence < extension.Token));
 
     private static bool IsHeldByOther(in StoreReply reply) =>
         reply is { Outcome: StoreOutcome.Refused, Refusal.Kind: StoreRefusalKind.HeldByOther };
@@ -380,9 +386,10 @@ internal sealed class RedisLeaseStore
         {
             // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
-            if (Grace is not null && reply is { Outcome: StoreOutcome.Refused, Refusal.Fence.Value: 0 })
+            if (Grace is not null && MayShowDataLoss(reply, effect))
             {
-                // A server that evicts restores leases only in a grace period, and a flush closes no connection.
+                // A flush closes no connection. A server that evicts restores leases only in a grace period, and a silo
+                // must know of the loss before it admits a holder to a restored lease.
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 

@@ -26,6 +26,7 @@ internal static partial class LuaMacros
         ["OTHERS_WAIT"] = Result(MasterResultCode.OthersWait),
         ["JOINED"] = Result(MasterResultCode.Joined),
         ["HAS_PERMITS"] = Result(MasterResultCode.HasPermits),
+        ["PERMITS_PLACED_AGAIN"] = $"{MasterReply.PermitsPlacedAgain}",
         ["OTHER_LIMIT"] = Result(MasterResultCode.OtherLimit),
         ["MAY_BE_EVICTED"] = Result(MasterResultCode.MayBeEvicted),
         ["JOURNAL_BEHIND"] = Result(MasterResultCode.JournalBehind),

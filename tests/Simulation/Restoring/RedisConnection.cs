@@ -41,9 +41,28 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => GrantAsync(key, effect);
 
-    public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) => new(CallAsync(() => Apply(key, effect)));
+    /// <summary>A lease that was missing causes a probe. In a grace period, it replaces one with a lower token.
+    /// </summary>
+    public async ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
+    {
+        var wasMissing = false;
+        var reply = await CallAsync(() =>
+        {
+            var found = Redis[key].Load(_run.Simulator.Now);
+            var isOlder = found.Lease?.Token < effect.Token && found.Fence < effect.Token;
+            if (isOlder && _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false })
+            {
+                Redis[key].LoseData(withFence: true);
+            }
 
-    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => new(CallAsync(() => Apply(key, effect)));
+            wasMissing = found.Lease is null;
+            return Apply(key, effect);
+        });
+        return wasMissing && !await ProbeAsync() ? StoreReply.Failed : reply;
+    }
+
+    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
+        new(CallAsync(() => Apply(key, effect)));
 
     public ValueTask<StoredState> LoadAsync(LockKey key) => new(CallAsync(() => Redis[key].Load(_run.Simulator.Now)));
 
@@ -93,8 +112,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     {
         var reply = Redis[key].Apply(effect, _run.Simulator.Now);
         _run.Trail?.Add(
-            $"    {key}: {_silo} {effect.Verb} token {effect.Token.Value % 1_000_000} for {effect.Ttl.TotalSeconds:F1} s"
-            + $" => {reply.Outcome} {reply.Refusal.Kind}");
+            $"    {key}: {_silo} {effect.Verb} token {effect.Token.Value % 1_000_000}"
+            + $" for {effect.Ttl.TotalSeconds:F1} s => {reply.Outcome} {reply.Refusal.Kind}");
         return reply;
     }
 

@@ -139,7 +139,8 @@ internal sealed class RestoreSimulation
             var silo = Responsive.First();
             var key = LockKey.Parse($"free{_probes++}");
             var request = new LockRequest { Id = RequestId.New(), Ttl = TimeSpan.FromSeconds(1), Wait = default };
-            var reply = CallAsync(TrueTime, silo.Node, GracePeriod, () => silo.GrainOf(key).AcquireAsync(request).AsTask());
+            var reply = CallAsync(
+                TrueTime, silo.Node, GracePeriod, () => silo.GrainOf(key).AcquireAsync(request).AsTask());
             await ((Task)reply).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (reply.IsCompletedSuccessfully && (await reply).Grant is not null)
             {
@@ -166,12 +167,14 @@ internal sealed class RestoreSimulation
                 break;
             case SiloFault.Pause:
                 victim.Node.Freeze(length);
+                victim.Node.Run(victim.Table.OnSilenceEnded);
                 await DelayAsync(length);
                 break;
             case SiloFault.CutFromRedis:
                 victim.Store.IsCut = true;
                 await DelayAsync(length);
                 victim.Store.IsCut = false;
+                victim.Table.OnSilenceEnded();
                 break;
             case SiloFault.Rebalance:
                 await Grains.MigrateFromAsync(victim, arrives: 0.7);

@@ -11,6 +11,13 @@ namespace LockActors.Redis;
 internal readonly record struct MasterReply(
     MasterResultCode Answer, TimeSpan HeldFor = default, FencingToken Fence = default, string? Cause = null)
 {
+    /// <summary>The first number after <see cref="MasterResultCode.HasPermits"/> if the lease was missing. Otherwise it
+    /// is 1 for <see cref="MustReturnPermits"/>, or 0.</summary>
+    public const int PermitsPlacedAgain = 2;
+
+    /// <summary>Whether an extension found the lease missing, and has written it again.</summary>
+    public bool WasMissing { get; private init; }
+
     /// <summary>The token of the shared leases that a lease has joined.</summary>
     public FencingToken JoinedToken { get; private init; }
 
@@ -67,12 +74,18 @@ internal readonly record struct MasterReply(
     {
         MasterResultCode.Joined =>
             new(code) { Permits = (int)first, JoinedToken = new(second), LastToken = new(third) },
-        MasterResultCode.HasPermits =>
-            new(code) { MustReturnPermits = first != 0, Permits = (int)second, LastToken = new(third) },
+        MasterResultCode.HasPermits => new(code)
+        {
+            MustReturnPermits = first == 1,
+            WasMissing = first == PermitsPlacedAgain,
+            Permits = (int)second,
+            LastToken = new(third),
+        },
         MasterResultCode.OtherLimit => new(code) { StoredLimit = second },
         _ => new(code, HeldFor: first < 0 ? TimeSpan.MaxValue : TtlConverter.In(first), Fence: new(second))
         {
             Tag = new((uint)third),
+            WasMissing = code == MasterResultCode.PlacedAgain,
         },
     };
 

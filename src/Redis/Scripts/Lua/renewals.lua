@@ -104,7 +104,9 @@ local function lease_verbs()
 
     -- The lock has another value. Only a lease that is put back replaces one, and only one that is known to have ended.
     local puts_back = if_missing == PUT_BACK
-    if held and puts_back and shared_verbs().drop_ended(lock, fence, text) then held = false end
+    if held and puts_back and shared_verbs().drop_ended(lock, fence, text, old) then
+      held, known, counter = false, read_fence(fence)
+    end
     if held and not (puts_back and held == old) then return {HELD_BY_OTHER, redis.call('PTTL', lock), counter} end
 
     -- The lease is missing, and nothing is in its way.

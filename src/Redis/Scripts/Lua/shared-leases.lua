@@ -142,7 +142,17 @@ function shared_verbs()
 
   -- Deletes such leases if a lease with a later token is being restored, which proves that they ended.
   -- text: the fence record of that lease.
-  function verbs.drop_ended(lock, fence, text)
+  -- old: a lease that is known to have ended before it, or empty. A process may have restored that from outdated
+  --   memory. A semaphore then takes new tokens, so only its first one counts, and its fence goes too.
+  function verbs.drop_ended(lock, fence, text, old)
+    local held = old ~= '' and redis.pcall('GET', lock)
+    if is_shared_value(held) and string.find(held, old, 1, true) then
+      local record, counter = read_fence(fence)
+      if (string.find(held, '^permits') and first_token(record) or counter) < first_token(text) then
+        redis.call('DEL', fence)
+        return redis.call('DEL', lock)
+      end
+    end
     return verbs.may_have_ended(lock) and select(2, read_fence(fence)) < first_token(text)
       and redis.call('DEL', lock)
   end
@@ -251,7 +261,7 @@ function shared_verbs()
       end
     end
     shortens = shortens == '1' and own and all[own][1] == former
-    if not own and if_missing == PUT_BACK and verbs.drop_ended(lock, fence, text) then all = nil end
+    if not own and if_missing == PUT_BACK and verbs.drop_ended(lock, fence, text, old) then all = nil end
     local reply
     if all and all[1] and (all[2] or not own or stored_limit > 0) then
       local record, counter = read_fence(fence)
@@ -296,7 +306,7 @@ function shared_verbs()
       -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.
       if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
         write(lock, {{lease, now + ttl, permits, holders_limit < 0}}, now, holders_limit > 0 and holders_limit or limit)
-        return {HAS_PERMITS, 0, permits, (select(2, read_fence(fence)))}
+        return {HAS_PERMITS, PERMITS_PLACED_AGAIN, permits, (select(2, read_fence(fence)))}
       end
       -- Without TIME, a semaphore lease is stored as its id, and has all permits.
       if permits > 0 and not now and reply == true then

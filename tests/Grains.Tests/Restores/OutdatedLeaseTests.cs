@@ -1,0 +1,127 @@
+using LockActors.Actors;
+using LockActors.Actors.Monitoring;
+using LockActors.Engine;
+using LockActors.TestKit;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>A lease that a silo may have restored from outdated memory serves its holders, and admits no new one.
+/// </summary>
+public sealed class OutdatedLeaseTests : IDisposable
+{
+    private static readonly LockKey Key = "k";
+
+    private readonly SimClock _clock = new();
+    private readonly FakeCoordinator _coordinator = new();
+    private readonly ReentrancyScope _scope = ReentrancyScope.New();
+    private readonly SharedLeaseStore _store;
+    private readonly ActorTable _table;
+
+    public OutdatedLeaseTests()
+    {
+        _store = new(_clock);
+        _table = new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
+        {
+            RecordsHolders = true,
+            Coordinator = _coordinator,
+        };
+    }
+
+    public static TheoryData<LockMode> Modes => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore];
+
+    private LockActor Actor => _table.Get(Key);
+
+    public void Dispose() => _table.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task Lease_WhileOtherSilosMayRestoreALaterOne_AdmitsNoHolder(LockMode mode)
+    {
+        var held = (await TryAsync(mode)).Grant!;
+        _coordinator.IsExtending = true;
+        Restore();
+
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(mode)).Outcome);
+
+        _coordinator.IsExtending = false;
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task Lease_ThatWasRestoredAfterASilence_AdmitsNoHolderUntilItIsRenewed(LockMode mode)
+    {
+        var held = (await TryAsync(mode)).Grant!;
+        _table.OnSilenceEnded();
+        Restore();
+
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(mode)).Outcome);
+
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task Lease_AfterOnlyASilenceOrOnlyARestore_AdmitsHolders(LockMode mode)
+    {
+        await TryAsync(mode);
+
+        Restore();
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+        _table.OnSilenceEnded();
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+    }
+
+    [Fact]
+    public void Write_ThatAWholeExtensionHasOvertaken_AdmitsNoHolder()
+    {
+        OutdatedLeaseGuard guard = default;
+        guard.OnStoreCall(_coordinator);
+
+        _coordinator.EndedExtensions++;
+
+        var write = new LeaseExtension(new(1), _clock.Now) { IsShared = true };
+        Assert.True(guard.Check(StoreReply.Done, write, _table).AdmitsNoHolder);
+    }
+
+    private void Restore()
+    {
+        _store.Forget(Key);
+        Actor.Reclaim();
+    }
+
+    /// <summary>Asks for the lock a second later, beside its holders. An exclusive lock is re-entered.</summary>
+    private async Task<AcquireReply> TryAsync(LockMode mode)
+    {
+        _clock.Advance(1);
+        return await Actor.AcquireAsync(new()
+        {
+            Id = RequestId.New(),
+            Mode = mode,
+            Limit = mode == LockMode.Semaphore ? 5 : 0,
+            ReentrancyScope = mode == LockMode.Exclusive ? _scope : default,
+            Wait = TimeSpan.Zero,
+        }).Soon();
+    }
+
+    private sealed class FakeCoordinator : IRestoreCoordinator
+    {
+        public int SettledLosses => 0;
+
+        public bool IsExtending { get; set; }
+
+        public int EndedExtensions { get; set; }
+
+        public void OnWriting(TimeSpan ttl)
+        {
+        }
+
+        public void OnHandedOver(LockActor former, LeftKey left) => throw new NotSupportedException();
+
+        public void OnActorFailed() => Assert.Fail("An invariant was violated.");
+
+        public ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) => new(false);
+    }
+}

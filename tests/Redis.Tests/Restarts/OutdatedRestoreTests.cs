@@ -1,0 +1,63 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Redis.Tests;
+
+/// <summary>A silo that has missed the end of its lease restores it after a data loss, before the standby restores the
+/// later one.</summary>
+public sealed class OutdatedRestoreTests
+{
+    private static readonly LockKey Key = "k";
+    private static readonly LockMode[] Modes = [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore];
+
+    public static IEnumerable<object[]> Pairs =>
+        from outdated in Modes
+        from later in Modes
+        select new object[] { outdated, later };
+
+    [RedisTheory]
+    [MemberData(nameof(Pairs))]
+    public async Task Restore_OfALaterLease_ReplacesTheOutdatedOne(LockMode outdated, LockMode later)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var (grainStore, standbyStore) = (Store(rig), Store(rig));
+        var (grain, standby) = (rig.Activate(grainStore, Key), rig.Activate(standbyStore, Key));
+        var ended = (await grain.AcquireAsync(LockRequests.In(outdated)).Soon()).Grant!;
+        Assert.Equal(ReleaseOutcome.Released, (await standby.ReleaseAsync(ended.LeaseId).Soon()).Outcome);
+        var held = (await standby.AcquireAsync(LockRequests.In(later)).Soon()).Grant!;
+
+        await rig.FlushAsync();
+        Assert.True(await grainStore.Find<IDetectsDataLoss>()!.ProbeAsync(Key));
+        await Poll.UntilAsync(
+            async () => await rig.Server.AskAsync("EXISTS lock:k") == "1", "the outdated lease", LockRequests.Patience);
+
+        Assert.Equal(RenewOutcome.Renewed, (await standby.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(RenewOutcome.Lost, (await grain.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
+        Assert.Equal(ReleaseOutcome.Released, (await standby.ReleaseAsync(held.LeaseId).Soon()).Outcome);
+        Assert.Equal("0", await rig.Server.AskAsync("EXISTS lock:k"));
+    }
+
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Renewal_ThatRestoresItsLease_IsAnsweredAfterTheLossWasReported(LockMode mode)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var store = Store(rig);
+        var actor = rig.Activate(store, Key);
+        var held = (await actor.AcquireAsync(LockRequests.In(mode)).Soon()).Grant!;
+        var isReported = false;
+        store.Find<IDetectsDataLoss>()!.DataLost += loss => isReported |= !loss.IsFirstContact;
+        await rig.FlushAsync();
+
+        Assert.Equal(RenewOutcome.Renewed, (await actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+
+        Assert.True(isReported);
+    }
+
+    /// <summary>Its clock stands still, so that no poll notices the loss.</summary>
+    private static ILeaseStore Store(RedisRig rig) => rig.Store(
+        static options => options with { YoungMasters = YoungMasters.Exclude, GracePeriod = TimeSpan.FromMinutes(5) },
+        time: new SimClock());
+}
