@@ -173,6 +173,13 @@ internal sealed class Waiter
         _roundTrip = request.RoundTrip;
         IsRerouted = request.IsOverdue || request.FollowsSilence || request.Standby != StandbyKind.None;
 
+        if (request.TakesOffer && Delay.IsSlow)
+        {
+            // Its offer may have outlasted the queue position and the wait. The upgrade needs time for its write.
+            OfferedUntil = Later(OfferedUntil, now + LockRequest.OverdueAfter);
+            WaitUntil = Later(WaitUntil, now + LockRequest.OverdueAfter);
+        }
+
         // A try-acquire does not stay for its offer, so any offer that it takes counts.
         var wantedUntil = !request.AlwaysConfirms ? Never
             : request.TakesOffer && OfferedUntil > now ? OfferedUntil

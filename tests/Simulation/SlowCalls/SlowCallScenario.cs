@@ -18,6 +18,9 @@ public enum SlowCallScenario
     /// <summary>It upgrades its read lock.</summary>
     Upgrade,
 
+    /// <summary>It upgrades its read lock, and waits for another reader to leave.</summary>
+    UpgradeBesideReader,
+
     /// <summary>It exits while it waits for a lock, or for the answer to its first call.</summary>
     Exit,
 

@@ -39,7 +39,7 @@ internal sealed class SlowCallSimulation
         {
             SlowCallScenario.Reentry => LockMode.Exclusive,
             SlowCallScenario.Joining => Any(LockMode.Shared, LockMode.Semaphore),
-            SlowCallScenario.Upgrade => LockMode.Upgradeable,
+            SlowCallScenario.Upgrade or SlowCallScenario.UpgradeBesideReader => LockMode.Upgradeable,
             _ => Any(Enum.GetValues<LockMode>()),
         };
         var hasScope = scenario == SlowCallScenario.Reentry || (mode == LockMode.Exclusive && Any(false, true));
@@ -83,6 +83,7 @@ internal sealed class SlowCallSimulation
             SlowCallScenario.Reentry => HoldBesideAsync(_slow),
             SlowCallScenario.Joining => HoldBesideAsync(_fast),
             SlowCallScenario.Upgrade => UpgradeAsync(),
+            SlowCallScenario.UpgradeBesideReader => UpgradeBesideReaderAsync(),
             _ => ExitAsync(),
         };
         await QuietPool.RunAsync(() =>
@@ -115,6 +116,18 @@ internal sealed class SlowCallSimulation
         var handle = await AcquireAsync(_options);
         Assert.True(await handle.TryUpgradeAsync(_options.Wait), "the upgrade is refused");
         Assert.Null(await _fast.TryAcquireAsync(Some.Key, new() { Mode = LockMode.Shared, Wait = TimeSpan.Zero }));
+        await HoldAndReleaseAsync(Task.FromResult(handle));
+    }
+
+    private async Task UpgradeBesideReaderAsync()
+    {
+        var reader = await _fast.AcquireAsync(Some.Key, new() { Mode = LockMode.Shared });
+        var handle = await AcquireAsync(_options);
+        var upgrading = handle.TryUpgradeAsync(Patience).AsTask();
+        await DelayAsync(_simulator.Between(0, 15));
+        Assert.False(upgrading.IsCompleted, "the upgrade does not wait for the reader");
+        await reader.DisposeAsync();
+        Assert.True(await upgrading, "the upgrade is refused");
         await HoldAndReleaseAsync(Task.FromResult(handle));
     }
 

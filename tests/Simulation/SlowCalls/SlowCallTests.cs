@@ -9,6 +9,7 @@ public sealed class SlowCallTests(SimulationProcess process) : IClassFixture<Sim
     [InlineData(SlowCallScenario.Reentry)]
     [InlineData(SlowCallScenario.Joining)]
     [InlineData(SlowCallScenario.Upgrade)]
+    [InlineData(SlowCallScenario.UpgradeBesideReader)]
     public Task Acquire_WhenEveryCallTakesSeconds_Succeeds(SlowCallScenario scenario) => AssertPassesAsync(scenario);
 
     [Theory]

@@ -3,7 +3,6 @@ using System.Net;
 using LockActors.Contracts;
 using LockActors.Grains;
 using LockActors.Simulation.Unrouted;
-using LockActors.TestKit;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
@@ -24,7 +23,7 @@ internal sealed class SlowSilo : IActivationHost, ILocalSiloDetails, IServicePro
         Node = new(simulator, simulator.NewClock(0, TimeSpan.Zero), Name);
         var grain = Reference.To<ILockGrain>(static _ => throw new NotSupportedException());
         Services = new LockGrainServices(
-            Options.Create(new LockGrainOptions { Store = new SharedLeaseStore(Node) }),
+            Options.Create(new LockGrainOptions { Store = new DistantStore(Node) }),
             Options.Create(new ClusterOptions()),
             GrainRuntime.For(GrainFactory.For(grain, static observer => observer)),
             this,
