@@ -48,7 +48,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
         }
 
         CallArrival? arrival = _silo.SharesKeys
-            ? new(_silo.Time.UnixMicroseconds(), FollowsPause: _silo.Table.IsResuming?.Invoke() == true)
+            ? new(_silo.Time.UnixMicroseconds(), FollowsPause: _silo.IsResuming?.Invoke() == true)
             : null;
         if (!GrainMessageMapper.TryRead(call, out var request, out var violation, arrival)
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)

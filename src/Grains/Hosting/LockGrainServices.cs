@@ -88,6 +88,10 @@ internal sealed class LockGrainServices : IDisposable
     /// <summary>Whether another silo may serve the keys of this one.</summary>
     public bool SharesKeys => Table.Store.IsDurable && _membership.CurrentSnapshot.Members.Count > 1;
 
+    /// <summary>Tells whether this silo has just resumed from a pause; null if no standby serves its keys then.
+    /// </summary>
+    public Func<bool>? IsResuming { get => field ?? Table.IsResuming; init; }
+
     /// <summary>The kind of this silo's standbys.</summary>
     public StandbyKind StandbyKind =>
         Features?.HasHoldsInMemory == true ? StandbyKind.BesideHoldsInMemory : StandbyKind.Plain;

@@ -52,7 +52,7 @@ internal sealed class SlowCallSimulation
         };
     }
 
-    /// <summary>Runs seeds, and prints those that fail. For a process after <see cref="QuietPool.Narrow"/>.</summary>
+    /// <summary>Runs seeds, and prints each failure. For a process after <see cref="QuietPool.Narrow"/>.</summary>
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(SlowCallScenario scenario, Seeds seeds)
     {

@@ -29,7 +29,10 @@ internal sealed class UnroutedSilo : IActivationHost, ILocalSiloDetails, IServic
             this,
             this,
             this,
-            Node);
+            Node)
+        {
+            IsResuming = () => Node.IsResuming,
+        };
     }
 
     public Node Node { get; }
