@@ -252,8 +252,9 @@ public sealed partial class LockMachine
                 _lease.Former = found.Lease;
                 _renewals.RewriteLease();
             }
-            else if (refused != StoreCallPurpose.None)
+            else if (refused is not (StoreCallPurpose.None or StoreCallPurpose.Remove))
             {
+                // A removal was that of another lease, so its refusal says nothing about this one.
                 OnSharedLeaseGone(refused, found is null ? fence : default);
             }
         }

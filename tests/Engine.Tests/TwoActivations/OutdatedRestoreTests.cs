@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>After a data loss, a standby restores a lease that has ended at the grain.</summary>
@@ -70,6 +72,25 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, Acquire(Standby, Overdue(InScope(3))).Kind);
 
         Assert.Equal(AnswerKind.Lost, Key.Ask(Grain, rig => rig.Confirm(outdated, InScope(3).Id)));
+    }
+
+    /// <summary>Before a restore, the machine removes the leases that may be in its way.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void SharedLease_BesideAFailedWriteThatIsNotInTheStore_IsRestored(LockMode mode)
+    {
+        var lease = Hold(Standby, Request(1, mode));
+        var joiner = Request(2, mode) with { Wait = TimeSpan.FromSeconds(10), Hold = TimeSpan.FromSeconds(10) };
+        Grain.Now = Key.Now;
+        Grain.Acquire(joiner, Some.Lease(7));
+        Grain.Failed();
+        Pass(1);
+        Assert.Equal(AnswerKind.Granted, Key.Ask(Grain, static rig => rig.Expire()));
+
+        Key.Run(Grain, static rig => rig.Reclaim());
+
+        Renew(Grain, lease);
     }
 
     private void LoseDataAndRestoreAtStandby()
