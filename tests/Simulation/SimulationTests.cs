@@ -59,6 +59,8 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("201008759")]
     [InlineData("300000001-300000200")]
     [InlineData("400000001-400000040")]
+    [InlineData("400000184")]
+    [InlineData("400000781")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

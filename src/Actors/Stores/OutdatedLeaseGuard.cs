@@ -6,8 +6,9 @@ namespace LockActors.Actors;
 /// ended that lease and granted a later one, which the data loss has hidden. The current holders are still served.
 /// </summary>
 /// <remarks>The lease admits no holder until the other silos have restored theirs, which replace it if they are later.
-/// A later lease that has ended leaves no such trace, so after a silence the lease stays closed until a holder renews
-/// it. A new holder would otherwise get a fencing token below that of the later lease.</remarks>
+/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, or by another
+/// silo, stays closed until a holder renews it. A new holder would otherwise get a token below that of the later lease.
+/// </remarks>
 internal struct OutdatedLeaseGuard
 {
     private static readonly StoreReply Refusal = StoreReply.Unanswered(
@@ -15,8 +16,7 @@ internal struct OutdatedLeaseGuard
 
     private int _extensionsAtCall;
 
-    /// <summary>The fencing token of a lease that was restored after a silence, and has not been renewed since.
-    /// </summary>
+    /// <summary>The fencing token of a lease that stays closed until it is renewed.</summary>
     private FencingToken _unproven;
 
     public void OnStoreCall(IRestoreCoordinator coordinator) => _extensionsAtCall = coordinator.EndedExtensions;
@@ -26,13 +26,14 @@ internal struct OutdatedLeaseGuard
     {
         var coordinator = table.Coordinator!;
         var mayMeetLaterLease = coordinator.IsExtending || coordinator.EndedExtensions != _extensionsAtCall;
-        if ((mayMeetLaterLease || write.IsRestore) && table.MayHaveMissedCallsSince(write.LastWrittenAt))
-        {
-            _unproven = write.Token;
-        }
-        else if (write.ServesRenewal && !mayMeetLaterLease)
+        if (write.ServesRenewal && !mayMeetLaterLease)
         {
             _unproven = default;
+        }
+        else if (((mayMeetLaterLease || write.IsRestore) && table.MayHaveMissedCallsSince(write.LastWrittenAt))
+            || (write.IsClaim && coordinator.PredatesRecentLoss(write.Token)))
+        {
+            _unproven = write.Token;
         }
 
         return (mayMeetLaterLease || _unproven == write.Token, write) switch

@@ -15,6 +15,10 @@ internal interface IRestoreCoordinator
     /// <summary>The number of such extensions that have ended.</summary>
     int EndedExtensions { get; }
 
+    /// <summary>Whether a lease is older than a recent data loss, so that a silo may have restored it after it had
+    /// ended.</summary>
+    bool PredatesRecentLoss(FencingToken token);
+
     /// <summary>Reports that a lease is about to be written with a TTL.</summary>
     void OnWriting(TimeSpan ttl);
 

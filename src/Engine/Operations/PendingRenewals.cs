@@ -30,6 +30,7 @@ internal struct PendingRenewals
         {
             IsShared = lease.Id.IsOfGroup,
             IsRestore = lease.MayBeLost,
+            IsClaim = lease.IsUnclaimed,
             ServesAcquire = servesAcquire,
             ServesRenewal = servesRenewal,
         };

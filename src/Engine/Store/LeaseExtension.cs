@@ -11,6 +11,9 @@ internal readonly record struct LeaseExtension(FencingToken Token, TimeSpan Last
     /// <summary>Whether the store has reported possible data loss since the previous extension.</summary>
     public bool IsRestore { get; init; }
 
+    /// <summary>Whether another activation wrote the lease last.</summary>
+    public bool IsClaim { get; init; }
+
     /// <summary>Whether an acquire waits for it: of a new holder, a re-entry, or a repeated request.</summary>
     public bool ServesAcquire { get; init; }
 

@@ -14,6 +14,7 @@ internal sealed class GracePeriodProlonger(
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<DataLoss, StoreFinding?> _running = new();
+    private volatile LastLoss? _lastLoss;
     private volatile bool _isDisposed;
     private int _losses;
     private int _settledLosses;
@@ -46,10 +47,18 @@ internal sealed class GracePeriodProlonger(
     public async ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) =>
         !await store.ProbeAsync(key).ConfigureAwait(false) || Volatile.Read(ref _losses) != settledLosses;
 
+    /// <inheritdoc cref="IRestoreCoordinator.PredatesRecentLoss"/>
+    public bool PredatesRecentLoss(FencingToken token) =>
+        _lastLoss is { } last && token < last.FirstToken && time.Monotonic() < last.RecentUntil;
+
     private void OnDataLoss(DataLoss loss)
     {
         if (_running.TryAdd(loss, null))
         {
+            // A restored lease that has no holder expires within a TTL, and a claim can double that.
+            var recentUntil = horizon.ValidUntil(horizon.ValidUntil(time.Monotonic()));
+            var firstToken = new FencingToken(time.UnixMicroseconds() - (long)loss.Age.TotalMicroseconds);
+            _lastLoss = loss.IsFirstContact ? _lastLoss : new(firstToken, recentUntil);
             Interlocked.Increment(ref _losses);
             var prolongation = new GraceProlongation(loss, horizon, peers, CrashedUntil, time);
             BackgroundWork.Watch(BackgroundWork.Detach(() => RunAsync(loss, prolongation)), log.GrainWorkFailed);
@@ -108,4 +117,7 @@ internal sealed class GracePeriodProlonger(
         _running[loss] = finding.Value;
         finding.LogIfNew(log, earlier: []);
     }
+
+    /// <param name="FirstToken">The lowest fencing token of a lease that was granted afterwards.</param>
+    private sealed record LastLoss(FencingToken FirstToken, TimeSpan RecentUntil);
 }

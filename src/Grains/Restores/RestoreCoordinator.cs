@@ -74,6 +74,8 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
     /// <inheritdoc cref="GracePeriodProlonger.Findings"/>
     public IEnumerable<StoreFinding> Findings => _prolonger.Findings;
 
+    public bool PredatesRecentLoss(FencingToken token) => _prolonger.PredatesRecentLoss(token);
+
     public void OnWriting(TimeSpan ttl)
     {
         if (_horizon.OnWriting(ttl))

@@ -74,16 +74,28 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
     }
 
-    [Fact]
-    public void Write_ThatAWholeExtensionHasOvertaken_AdmitsNoHolder()
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task Lease_ThatAnotherSiloMayHaveRestored_AdmitsNoHolderUntilItIsRenewed(LockMode mode)
     {
-        OutdatedLeaseGuard guard = default;
-        guard.OnStoreCall(_coordinator);
+        var held = (await TryAsync(mode)).Grant!;
+        await _table.LeaveAsync(Actor, default).Soon();
+        _coordinator.HasRecentLoss = true;
 
-        _coordinator.EndedExtensions++;
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(mode)).Outcome);
 
-        var write = new LeaseExtension(new(1), _clock.Now) { IsShared = true };
-        Assert.True(guard.Check(StoreReply.Done, write, _table).AdmitsNoHolder);
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+    }
+
+    [Fact]
+    public async Task Write_DuringWhichAnExtensionBeginsAndEnds_AdmitsNoHolder()
+    {
+        await TryAsync(LockMode.Shared);
+
+        _coordinator.EndsExtensionsAllTheTime = true;
+
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(LockMode.Shared)).Outcome);
     }
 
     private void Restore()
@@ -112,7 +124,13 @@ public sealed class OutdatedLeaseTests : IDisposable
 
         public bool IsExtending { get; set; }
 
-        public int EndedExtensions { get; set; }
+        public bool EndsExtensionsAllTheTime { get; set; }
+
+        public bool HasRecentLoss { get; set; }
+
+        public int EndedExtensions => EndsExtensionsAllTheTime ? ++field : field;
+
+        public bool PredatesRecentLoss(FencingToken token) => HasRecentLoss;
 
         public void OnWriting(TimeSpan ttl)
         {

@@ -64,7 +64,12 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
         new(CallAsync(() => Apply(key, effect)));
 
-    public ValueTask<StoredState> LoadAsync(LockKey key) => new(CallAsync(() => Redis[key].Load(_run.Simulator.Now)));
+    public ValueTask<StoredState> LoadAsync(LockKey key) => new(CallAsync(() =>
+    {
+        var state = Redis[key].Load(_run.Simulator.Now);
+        _run.Trail?.Add($"    {key}: {_silo} loads {NameOf(state.Lease?.Lease ?? default)}");
+        return state;
+    }));
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
 
@@ -74,6 +79,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public async ValueTask<bool> ReachesAsync(string serverId) =>
         await ProbeAsync() && RestartProbeResult.ServerIdOf(_grace.Marker) == serverId;
+
+    private static string NameOf(LeaseId lease) => lease.IsNone ? "no lease" : $"{lease.ToBits():N}"[8..20];
 
     private async ValueTask<StoreReply> GrantAsync(LockKey key, StoreEffect effect)
     {
@@ -112,7 +119,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     {
         var reply = Redis[key].Apply(effect, _run.Simulator.Now);
         _run.Trail?.Add(
-            $"    {key}: {_silo} {effect.Verb} token {effect.Token.Value % 1_000_000}"
+            $"    {key}: {_silo} {effect.Verb} {NameOf(effect.Lease)}, token {effect.Token.Value % 1_000_000}"
             + $" for {effect.Ttl.TotalSeconds:F1} s => {reply.Outcome} {reply.Refusal.Kind}");
         return reply;
     }
