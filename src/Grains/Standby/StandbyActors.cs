@@ -147,7 +147,9 @@ internal sealed class StandbyActors(
     /// <summary>Asks the grain to claim a lease. If that fails, <see cref="LeaseHandOvers"/> asks again.</summary>
     private async Task ClaimAsync(ILockGrain grain, LeaseId holder, LockActor former)
     {
-        var result = await ConfirmEncoding.SendAsync(grain, holder, hold: default).ConfigureAwait(false);
+        // The grain has been placed, and a call filter may expect only strings in the context.
+        RequestContext.Remove(IPlacementDirector.PlacementHintKey);
+        var result = await ConfirmEncoding.SendAsync(grain, holder, hold: default, silo.Features).ConfigureAwait(false);
         if (result is { Outcome: RenewOutcome.Renewed })
         {
             silo.Restores?.HandOvers.Dismiss(former);
