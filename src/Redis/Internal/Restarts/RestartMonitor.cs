@@ -316,7 +316,8 @@ internal sealed class RestartMonitor : IDisposable
         [
             grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(),
             RedisKeys.Restoring(grace.Tag), (long)GracePeriodExtender.Step.TotalMilliseconds,
-            (long)Math.Max(_extension.Limit.TotalMilliseconds, grace.AnnouncedLength.TotalMilliseconds), RedisValue.Null,
+            (long)Math.Max(_extension.Limit.TotalMilliseconds, grace.AnnouncedLength.TotalMilliseconds),
+            RedisValue.Null,
         ];
         if (teaches)
         {
