@@ -7,13 +7,15 @@ internal sealed class FormerOwners
     private readonly Lock _gate = new();
     private readonly HashSet<LockActor> _actors = [];
 
-    public bool IsEmpty
+    public bool IsEmpty => Count == 0;
+
+    public int Count
     {
         get
         {
             lock (_gate)
             {
-                return _actors.Count == 0;
+                return _actors.Count;
             }
         }
     }

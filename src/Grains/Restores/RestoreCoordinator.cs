@@ -10,6 +10,10 @@ namespace LockActors.Grains;
 /// restore it. docs/internals/REDIS-STORE.md describes the protocol.</summary>
 internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
 {
+    /// <summary>A stopping silo with more unclaimed leases does not ask again. Most of them did not migrate, and its
+    /// calls would delay the renewals that claim them.</summary>
+    private const int MostAwaitedClaims = 1000;
+
     /// <summary>How long a stopping silo waits for its leases to be claimed, and then for its last report to arrive.
     /// </summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(2);
@@ -135,7 +139,7 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
         {
             await HandOvers.CheckAsync(isUrgent: true).Observed().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
-        while (!_table.FormerOwners.IsEmpty
+        while (_table.FormerOwners.Count is > 0 and <= MostAwaitedClaims
             && await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false));
     }
 
