@@ -128,6 +128,7 @@ public sealed partial class LockActor
 
         if (AwaitsMigratedLease)
         {
+            _table.Coordinator?.OnWriting(left.Lease?.Left ?? default);
             _table.MigratedLeases.Add(this);
         }
     }

@@ -33,8 +33,21 @@ internal sealed class DataLoss
     /// <summary>For how long all other processes must be told to write no new lease.</summary>
     public TimeSpan AnnouncedFor => _extensions is [_, ..] all ? all.Max(static one => one.AnnouncedFor) : default;
 
+    /// <summary>For how long they must do so even if this process stops.</summary>
+    public TimeSpan CertainFor => IsAbandoned ? AnnouncedFor
+        : _extensions is [_, ..] all ? all.Max(static one => one.CertainFor)
+        : default;
+
+    /// <summary>Whether this process is about to stop, and can no longer find out that an extension may end early.
+    /// </summary>
+    public bool IsAbandoned
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Keeps this process from writing new leases to the server until the result is disposed of.</summary>
-    /// <param name="time">The clock of <see cref="GraceExtension.AnnounceUntil"/>.</param>
+    /// <param name="time">The clock of <see cref="GraceExtension.Announce"/>.</param>
     public GraceExtension Extend(TimeProvider time)
     {
         var extension = new GraceExtension(time, Remove);

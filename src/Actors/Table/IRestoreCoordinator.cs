@@ -19,7 +19,8 @@ internal interface IRestoreCoordinator
     /// ended.</summary>
     bool PredatesRecentLoss(FencingToken token);
 
-    /// <summary>Reports that a lease is about to be written with a TTL.</summary>
+    /// <summary>Reports that a lease is about to be written with a TTL, or has migrated here with that much left.
+    /// </summary>
     void OnWriting(TimeSpan ttl);
 
     /// <summary>Takes an actor that has left the table with a lease, and restores it until it is claimed.</summary>

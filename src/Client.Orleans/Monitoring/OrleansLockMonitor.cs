@@ -14,6 +14,8 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
     /// respond.</summary>
     private const int AskedForMasters = 2;
 
+    private const int ProlongedGracePeriodEvent = 1037;
+
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ClusterSilos _silos = new(grains, time ?? TimeProvider.System);
 
@@ -112,7 +114,7 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             Store = asked?.Store ?? "unknown",
             StoreAge = asked?.StoreAge,
             Masters = asked?.Masters ?? [],
-            Findings = asked?.Findings,
+            Findings = WithProlongedGracePeriod(asked?.Findings, answers.Select(static one => one.Value)),
         };
     }
 
@@ -128,6 +130,15 @@ public sealed partial class OrleansLockMonitor(IGrainFactory grains, TimeProvide
             ? JsonSerializer.Deserialize(json, MonitorJson.Default.StoreFindingsAnswer)!.Findings
             : throw new LockUnavailableException(default, $"the silo {answer.Silo} did not answer");
     }
+
+    /// <summary>Adds the reason for a prolonged grace period, which a silo that has joined since does not know.
+    /// </summary>
+    private static IReadOnlyList<StoreFinding>? WithProlongedGracePeriod(
+        IReadOnlyList<StoreFinding>? findings, IEnumerable<LockCluster?> answers) =>
+        answers.SelectMany(static answer => answer?.Findings ?? [])
+            .FirstOrDefault(static finding => finding.EventId == ProlongedGracePeriodEvent) is { } reason
+            ? [reason, .. (findings ?? []).Where(static finding => finding.EventId != ProlongedGracePeriodEvent)]
+            : findings;
 
     private LockMember MemberOf(MembershipEntry silo, LockCluster? answer, MembershipHistory history) =>
         (answer?.Members[0] ?? WithoutAnswer(silo, history)) with

@@ -6,7 +6,8 @@ namespace LockActors.Contracts;
 [Alias("LockActors.LeaseReport")]
 internal sealed record LeaseReport([property: Id(0)] SiloAddress Silo)
 {
-    /// <summary>How much longer a lease with more than the default TTL may be valid; zero if none is known.</summary>
+    /// <summary>How much longer a lease of this silo with more than the default TTL may be valid; zero if it has none.
+    /// </summary>
     [Id(1)]
     public TimeSpan LongLeasesFor { get; init; }
 
@@ -17,4 +18,9 @@ internal sealed record LeaseReport([property: Id(0)] SiloAddress Silo)
     /// <summary>Whether the silo is stopping, and other silos have claimed all its leases.</summary>
     [Id(3)]
     public bool HasHandedOverAll { get; init; }
+
+    /// <summary>Whether the silo shares keys with another, or did lately, so that it may have restored a lease that had
+    /// ended there.</summary>
+    [Id(4)]
+    public bool MayHaveOutdatedLeases { get; init; }
 }

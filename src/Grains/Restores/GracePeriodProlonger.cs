@@ -20,8 +20,10 @@ internal sealed class GracePeriodProlonger(
     private int _settledLosses;
     private int _endedExtensions;
 
-    /// <summary>Until when the leases of silos that crashed before this one started may be valid.</summary>
-    public TimeSpan CrashedUntil { get; init; } = TimeSpan.MinValue;
+    public required Predecessors Predecessors { get; init; }
+
+    /// <inheritdoc cref="Contracts.LeaseReport.MayHaveOutdatedLeases"/>
+    public required Func<bool> MayHaveOutdatedLeases { get; init; }
 
     /// <inheritdoc cref="IRestoreCoordinator.SettledLosses"/>
     public int SettledLosses => Volatile.Read(ref _settledLosses);
@@ -36,6 +38,14 @@ internal sealed class GracePeriodProlonger(
     public IEnumerable<StoreFinding> Findings => _running.Values.OfType<StoreFinding>();
 
     public void Start() => store.DataLost += OnDataLoss;
+
+    /// <summary>Makes the store keep the announced extensions until their latest ends, because this silo stops.
+    /// </summary>
+    public Task AbandonAsync() => Task.WhenAll(_running.Where(static each => each.Value is not null).Select(each =>
+    {
+        each.Key.IsAbandoned = true;
+        return store.ReachesAsync(each.Key.ServerId).AsTask();
+    }));
 
     public void Dispose()
     {
@@ -55,12 +65,8 @@ internal sealed class GracePeriodProlonger(
     {
         if (_running.TryAdd(loss, null))
         {
-            // A restored lease that has no holder expires within a TTL, and a claim can double that.
-            var recentUntil = horizon.ValidUntil(horizon.ValidUntil(time.Monotonic()));
-            var firstToken = new FencingToken(time.UnixMicroseconds() - (long)loss.Age.TotalMicroseconds);
-            _lastLoss = loss.IsFirstContact ? _lastLoss : new(firstToken, recentUntil);
             Interlocked.Increment(ref _losses);
-            var prolongation = new GraceProlongation(loss, horizon, peers, CrashedUntil, time);
+            var prolongation = new GraceProlongation(loss, horizon, peers, Predecessors, time);
             BackgroundWork.Watch(BackgroundWork.Detach(() => RunAsync(loss, prolongation)), log.GrainWorkFailed);
         }
     }
@@ -69,9 +75,14 @@ internal sealed class GracePeriodProlonger(
     {
         using var timer = new PeriodicTimer(Interval, time);
         var isSettled = false;
+        var firstToken = new FencingToken(time.UnixMicroseconds() - (long)loss.Age.TotalMicroseconds);
+        var sharesKeys = false;
         string? reason = null;
         try
         {
+            // The handler of a loss must not block.
+            await BackgroundWork.YieldAsync().ConfigureAwait(false);
+            sharesKeys = MayHaveOutdatedLeases();
             while (!_isDisposed && prolongation.Advance())
             {
                 if (!isSettled && !prolongation.AwaitsRestores)
@@ -94,6 +105,12 @@ internal sealed class GracePeriodProlonger(
             if (!isSettled)
             {
                 Interlocked.Increment(ref _settledLosses);
+            }
+
+            if (!loss.IsFirstContact && (sharesKeys || prolongation.MayHaveOutdatedLeases))
+            {
+                // A restored lease that has no holder expires within a TTL, and a claim can double that.
+                _lastLoss = new(firstToken, horizon.ValidUntil(horizon.ValidUntil(time.Monotonic())));
             }
 
             Interlocked.Increment(ref _endedExtensions);

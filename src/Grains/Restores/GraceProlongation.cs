@@ -13,6 +13,9 @@ internal sealed class GraceProlongation : IDisposable
     /// the other silos get for their answers before that.</summary>
     public static readonly TimeSpan Notice = TimeSpan.FromSeconds(1);
 
+    /// <summary>The time that the other silos get at a first contact, when this one cannot call them yet.</summary>
+    public static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(10);
+
     private readonly DataLoss _loss;
     private readonly GraceExtension _extension;
     private readonly LeaseHorizon _horizon;
@@ -20,20 +23,15 @@ internal sealed class GraceProlongation : IDisposable
     private readonly TimeProvider _time;
     private readonly TimeSpan _lostAt;
     private readonly TimeSpan _announceSilenceAt;
+    private readonly Dictionary<SiloAddress, UnrestoredSilo> _unrestored;
 
-    /// <summary>The silos that have not restored their leases, each with the last call that asked it.</summary>
-    private readonly Dictionary<SiloAddress, Task<LeaseReport?>?> _unrestored = [];
-
-    /// <summary>When the last lease that the store may have lost has lost its validity.</summary>
-    private TimeSpan _allInvalidAt;
-
-    /// <summary>The same for the leases that had no restorer at the time of the loss.</summary>
+    /// <summary>When the leases have expired that no silo will restore.</summary>
     private TimeSpan _unclaimedUntil;
 
-    /// <param name="crashedUntil">Until when the leases of silos that crashed before this one started may be valid.
-    /// Only they count on a server that may be new, so that a new cluster does not wait.</param>
+    /// <param name="predecessors">Only these count on a server that may be new, so that a new cluster does not wait.
+    /// </param>
     public GraceProlongation(
-        DataLoss loss, LeaseHorizon horizon, IRestorePeers peers, TimeSpan crashedUntil, TimeProvider time)
+        DataLoss loss, LeaseHorizon horizon, IRestorePeers peers, Predecessors predecessors, TimeProvider time)
     {
         _loss = loss;
         _extension = loss.Extend(time);
@@ -42,19 +40,21 @@ internal sealed class GraceProlongation : IDisposable
         _time = time;
         var now = time.Monotonic();
         _lostAt = now - loss.Age;
-        _announceSilenceAt = Later(RegularEnd - Notice, now + Notice);
-        _allInvalidAt = horizon.ValidUntil(_lostAt);
-        _unclaimedUntil = crashedUntil;
-        if (!loss.IsFirstContact)
-        {
-            _unrestored = horizon.FindOwners(peers)
-                .ToDictionary(static owner => owner.Address, static Task<LeaseReport?>? (_) => null);
-            _unclaimedUntil = horizon.UnclaimedUntil;
-        }
+        _announceSilenceAt = Later(RegularEnd - Notice, now + (loss.IsFirstContact ? JoinTime : Notice));
+        var owners = loss.IsFirstContact
+            ? predecessors.Active
+            : Array.ConvertAll(horizon.FindOwners(peers), static owner => owner.Address);
+        _unrestored = owners.ToDictionary(static owner => owner, static _ => new UnrestoredSilo());
+        _unclaimedUntil = loss.IsFirstContact
+            ? Earlier(predecessors.CrashedUntil, horizon.ValidUntil(_lostAt))
+            : horizon.UnclaimedUntil;
     }
 
     /// <summary>Whether a silo that has not been declared dead may still restore leases.</summary>
-    public bool AwaitsRestores { get; private set; } = true;
+    public bool AwaitsRestores => _unrestored.Count > 0;
+
+    /// <summary>Whether another silo may have restored a lease that had ended.</summary>
+    public bool MayHaveOutdatedLeases { get; private set; }
 
     /// <summary>Why the grace period is extended for all processes, and until when; null while it is not.</summary>
     public (string Reason, TimeSpan Until)? Announced { get; private set; }
@@ -67,8 +67,7 @@ internal sealed class GraceProlongation : IDisposable
     {
         AskUnrestoredSilos();
         var now = _time.Monotonic();
-        var unclaimedUntil = Earlier(_unclaimedUntil, _allInvalidAt);
-        var until = _unrestored.Count > 0 ? _allInvalidAt : unclaimedUntil;
+        var until = _unrestored.Values.Select(static silo => silo.ValidUntil).Append(_unclaimedUntil).Max();
         if (_loss.IsSuperseded || until <= now)
         {
             return false;
@@ -80,7 +79,7 @@ internal sealed class GraceProlongation : IDisposable
         }
         else
         {
-            Announce("a silo has failed or stopped, and no other silo may have claimed its leases", unclaimedUntil);
+            Announce("a silo has failed or stopped, and no other silo may have claimed its leases", _unclaimedUntil);
         }
 
         return true;
@@ -92,40 +91,53 @@ internal sealed class GraceProlongation : IDisposable
     {
         if (until > Later(_time.Monotonic(), RegularEnd))
         {
-            _extension.AnnounceUntil(until);
+            _extension.Announce(atLeastUntil: _unclaimedUntil, atMostUntil: until);
             Announced = (reason, until);
+            MayHaveOutdatedLeases = true;
         }
     }
 
     private void AskUnrestoredSilos()
     {
         var owners = _unrestored.Count > 0 ? _horizon.FindOwners(_peers) : [];
-        foreach (var (silo, call) in _unrestored.ToArray())
+        foreach (var (address, silo) in _unrestored.ToArray())
         {
-            if (call is { IsCompletedSuccessfully: true, Result: { } report })
+            silo.ValidUntil = Later(silo.ValidUntil, _horizon.ValidUntil(_lostAt, address));
+            var owner = Array.Find(owners, owner => owner.Address.Equals(address));
+            if (silo.Call is { IsCompletedSuccessfully: true, Result: { } report })
             {
                 OnRestored(report);
             }
-            else if (_horizon.HasNoLeases(silo))
+            else if (_horizon.HasNoLeases(address))
             {
-                OnRestored(_horizon.CreateReport(silo));
+                OnRestored(_loss.IsFirstContact ? new(address) : _horizon.CreateReport(address));
             }
-            else if (call is not { IsCompleted: false }
-                && Array.Find(owners, owner => owner.Address.Equals(silo)) is { Status: SiloStatus.Active } owner)
+            else if (owner == default)
             {
-                _unrestored[silo] = _peers.ReportIfRestoredAsync(owner, _loss.ServerId).Observed();
+                _unrestored.Remove(address);
+                _unclaimedUntil = Later(_unclaimedUntil, silo.ValidUntil);
+            }
+            else if (silo.Call is not { IsCompleted: false } && owner.Status == SiloStatus.Active)
+            {
+                silo.Call = _peers.ReportIfRestoredAsync(owner, _loss.ServerId).Observed();
             }
         }
-
-        AwaitsRestores = Array.Exists(owners, owner => _unrestored.ContainsKey(owner.Address));
     }
 
     /// <summary>Stops waiting for a silo, and adds what it knows. It may be older than this one.</summary>
     private void OnRestored(LeaseReport report)
     {
-        var now = _time.Monotonic();
         _unrestored.Remove(report.Silo);
-        _allInvalidAt = Later(_allInvalidAt, now + report.LongLeasesFor);
-        _unclaimedUntil = Later(_unclaimedUntil, now + report.UnclaimedFor);
+        _unclaimedUntil = Later(_unclaimedUntil, _time.Monotonic() + report.UnclaimedFor);
+        MayHaveOutdatedLeases |= report.MayHaveOutdatedLeases;
+    }
+
+    private sealed class UnrestoredSilo
+    {
+        /// <summary>When its lost leases have expired.</summary>
+        public TimeSpan ValidUntil { get; set; } = LongAgo;
+
+        /// <summary>The last call that asked it.</summary>
+        public Task<LeaseReport?>? Call { get; set; }
     }
 }

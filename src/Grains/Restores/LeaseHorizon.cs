@@ -3,8 +3,8 @@ using static LockActors.Engine.TimeMath;
 
 namespace LockActors.Grains;
 
-/// <summary>Knows which silos may own leases, and until when the leases of the cluster may be valid: all of them, and
-/// those that have no restorer. Thread-safe.</summary>
+/// <summary>Knows which silos may own leases, until when the leases of each may be valid, and until when those that
+/// have no restorer may be. Thread-safe.</summary>
 /// <param name="maxTtl">The longest TTL that the silos grant.</param>
 internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
 {
@@ -15,6 +15,7 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
     private readonly TimeSpan _defaultTtl = Earlier(LockRequest.DefaultTtl, maxTtl);
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, Role> _roles = [];
+    private readonly Dictionary<SiloAddress, TimeSpan> _longLeasesOfOthers = [];
     private bool _hasRead;
     private long _longLeasesUntilTicks = LongAgo.Ticks;
     private TimeSpan _unclaimedUntil = LongAgo;
@@ -39,18 +40,26 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
         }
     }
 
-    /// <summary>Until when a lease with more than the default TTL may be valid, as far as this silo knows.</summary>
+    /// <summary>Until when a lease of this silo with more than the default TTL may be valid.</summary>
     public TimeSpan LongLeasesUntil
     {
         get => new(Volatile.Read(ref _longLeasesUntilTicks));
         private set => Volatile.Write(ref _longLeasesUntilTicks, value.Ticks);
     }
 
-    /// <summary>Until when a lease may be valid that was last written at some time.</summary>
-    public TimeSpan ValidUntil(TimeSpan writtenAt) =>
-        Later(Drift.GrantorDeadline(writtenAt, _defaultTtl), LongLeasesUntil);
+    /// <summary>Until when a lease of a silo may be valid that it last wrote at some time.</summary>
+    /// <param name="owner">Default: this silo.</param>
+    public TimeSpan ValidUntil(TimeSpan writtenAt, SiloAddress? owner = null)
+    {
+        lock (_gate)
+        {
+            return Later(
+                Drift.GrantorDeadline(writtenAt, _defaultTtl),
+                owner is null ? LongLeasesUntil : _longLeasesOfOthers.GetValueOrDefault(owner, LongAgo));
+        }
+    }
 
-    /// <summary>Records that this silo writes a lease.</summary>
+    /// <summary>Records that this silo writes a lease, or takes one over.</summary>
     /// <returns>Whether the other silos must be told, because it lasts longer than they expect.</returns>
     public bool OnWriting(TimeSpan ttl)
     {
@@ -72,12 +81,13 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
         }
     }
 
-    /// <summary>Records that some leases have had no restorer since a time.</summary>
-    public void OnOwnerLost(TimeSpan lostAt)
+    /// <summary>Records that leases of a silo have had no restorer since a time.</summary>
+    /// <param name="owner">Default: this silo.</param>
+    public void OnOwnerLost(TimeSpan lostAt, SiloAddress? owner = null)
     {
         lock (_gate)
         {
-            _unclaimedUntil = Later(_unclaimedUntil, ValidUntil(lostAt));
+            _unclaimedUntil = Later(_unclaimedUntil, ValidUntil(lostAt, owner));
         }
     }
 
@@ -88,10 +98,14 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
         lock (_gate)
         {
             var members = peers.All.Where(static peer => peer.Status != SiloStatus.Joining).ToList();
-            var hasLostOwner = false;
             foreach (var gone in _roles.Keys.Except(members.Select(static peer => peer.Address)).ToList())
             {
-                hasLostOwner |= _roles.Remove(gone, out var role) && role == Role.Owner;
+                if (_roles.Remove(gone, out var role) && role == Role.Owner)
+                {
+                    OnOwnerLost(time.Monotonic(), gone);
+                }
+
+                _longLeasesOfOthers.Remove(gone);
             }
 
             foreach (var peer in members)
@@ -99,21 +113,20 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
                 // A dead silo that was never seen has lived between two calls, unless it died before the first.
                 var isDead = peer.Status == SiloStatus.Dead;
                 var role = _roles.GetValueOrDefault(peer.Address, isDead && !_hasRead ? Role.Lost : Role.Owner);
-                if (role == Role.Owner && (isDead || !peer.MayHostLocks))
+                if (role == Role.Owner && !peer.MayHostLocks)
                 {
-                    role = peer.MayHostLocks ? Role.Lost : Role.WithoutLeases;
-                    hasLostOwner |= role == Role.Lost;
+                    role = Role.WithoutLeases;
+                }
+                else if (role == Role.Owner && isDead)
+                {
+                    role = Role.Lost;
+                    OnOwnerLost(time.Monotonic(), peer.Address);
                 }
 
                 _roles[peer.Address] = role;
             }
 
             _hasRead = true;
-            if (hasLostOwner)
-            {
-                OnOwnerLost(time.Monotonic());
-            }
-
             return [.. members.Where(peer => _roles[peer.Address] == Role.Owner)];
         }
     }
@@ -145,7 +158,8 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
         lock (_gate)
         {
             var now = time.Monotonic();
-            LongLeasesUntil = Later(LongLeasesUntil, now + report.LongLeasesFor);
+            _longLeasesOfOthers[report.Silo] = Later(
+                _longLeasesOfOthers.GetValueOrDefault(report.Silo, LongAgo), now + report.LongLeasesFor);
             _unclaimedUntil = Later(_unclaimedUntil, now + report.UnclaimedFor);
             if (report.HasHandedOverAll)
             {

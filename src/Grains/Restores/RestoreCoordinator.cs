@@ -51,9 +51,13 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
         _announcer = new(_horizon, peers, time);
         HandOvers = new(table, peers, time);
         OnOwnerLost(earlier.CrashedAgo);
-        _prolonger = new(store, _horizon, peers, log, time) { CrashedUntil = _horizon.UnclaimedUntil };
+        var active = Array.ConvertAll(_horizon.FindOwners(peers), static owner => owner.Address);
+        _prolonger = new(store, _horizon, peers, log, time)
+        {
+            Predecessors = new(active, _horizon.UnclaimedUntil),
+            MayHaveOutdatedLeases = MayHaveOutdatedLeases,
+        };
         OnOwnerLost(earlier.EndedAgo);
-        _horizon.FindOwners(peers);
         _membershipTimer = CreateTimer(ReadMembership, MembershipPoll);
         _handOverTimer = CreateTimer(CheckHandOvers, LeaseHandOvers.FirstPause);
         _prolonger.Start();
@@ -104,13 +108,15 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
     /// <inheritdoc cref="ISiloRestoreGrain.ReportIfRestoredAsync"/>
     public async Task<LeaseReport?> ReportIfRestoredAsync(string serverId) =>
         await _store.ReachesAsync(serverId).ConfigureAwait(false) && _table.HasRestoredLeases
-            ? _horizon.CreateReport(_peers.Self)
+            ? _horizon.CreateReport(_peers.Self) with { MayHaveOutdatedLeases = MayHaveOutdatedLeases() }
             : null;
 
     /// <summary>Tells the other silos whether they have claimed all leases of this one. Without that report, they count
     /// it as crashed. Call it when the grains have been deactivated.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
+        await _prolonger.AbandonAsync().Observed().WaitAsync(LongestWait, _time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (cancellationToken.IsCancellationRequested || !_peers.All.Any(static peer => peer.IsCallable))
         {
             return;
@@ -131,6 +137,11 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
         _handOverTimer.Dispose();
         _prolonger.Dispose();
     }
+
+    /// <inheritdoc cref="LeaseReport.MayHaveOutdatedLeases"/>
+    private bool MayHaveOutdatedLeases() => !_table.FormerOwners.IsEmpty
+        || _table.MayHaveMissedCallsSince(_table.Time.Monotonic() - LockRequest.DefaultTtl)
+        || _table.Index.All().Any(static actor => actor.Activation is { IsStandby: true });
 
     private async Task AwaitClaimsAsync(CancellationToken cancellationToken)
     {

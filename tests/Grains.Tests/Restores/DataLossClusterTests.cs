@@ -43,7 +43,7 @@ public sealed class DataLossClusterTests : IAsyncLifetime
         await Poll.UntilAsync(async () => await Redis.AskAsync("EXISTS {lock:}:restoring") == "1", "news", Patience);
         await UntilProlongedAsync();
         var finding = Assert.Single(ServicesOf(1).WithClusterFindings(null)!, static one => one.EventId == Prolonged);
-        Assert.Contains(finding.Message, Cluster.Log.All);
+        Assert.Contains("has not restored its leases", finding.Message, StringComparison.Ordinal);
         Assert.Equal(LockOutcome.Unavailable, (await TryAsync(beside, "beside")).Outcome);
         var refused = await Cluster.TableOf(1).Get("free").AcquireAsync(Request() with { Wait = TimeSpan.Zero });
         Assert.Contains("(GracePeriod)", refused.Cause, StringComparison.Ordinal);
@@ -171,13 +171,16 @@ public sealed class DataLossClusterTests : IAsyncLifetime
         RequestContext.Set(TenantFilter.Entry, "shop");
         var lease = await Cluster.TakeOnAsync(0, Key);
         var server = (await Redis.AskAsync("GET {lock:}:server")).Split(' ')[0];
-        foreach (var silo in Enumerable.Range(1, 2))
+        foreach (var silo in Enumerable.Range(0, 3))
         {
+            var restores = ServicesOf(silo).Restores!;
             await Poll.UntilAsync(
-                async () => await ServicesOf(silo).Restores!.ReportIfRestoredAsync(server) is { } report
-                    && (isOfRelease010 || report.LongLeasesFor > LockRequest.DefaultTtl),
-                "the report of the long lease",
-                Patience);
+                async () => await restores.ReportIfRestoredAsync(server) is not null, "the first probe", Patience);
+            if (silo > 0 && !isOfRelease010)
+            {
+                // The first silo's own report may still be on its way.
+                restores.TakeReport((await ServicesOf(0).Restores!.ReportIfRestoredAsync(server))!);
+            }
         }
 
         return lease;

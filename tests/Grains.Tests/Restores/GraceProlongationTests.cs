@@ -189,19 +189,62 @@ public sealed class GraceProlongationTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Loss_BesideAReportedLongLease_LastsUntilThatHasExpired(bool wasReportedBefore)
+    [InlineData(SiloStatus.Active)]
+    [InlineData(SiloStatus.Dead)]
+    public void Loss_BesideLongLeases_LastsOnlyForThoseOfTheFailedSilo(SiloStatus status)
     {
-        var left = TimeSpan.FromMinutes(5);
-        _horizon.Add(new(First) { LongLeasesFor = wasReportedBefore ? left : default });
-        _peers.ReportOf = silo => new(silo) { LongLeasesFor = wasReportedBefore ? default : left };
+        _horizon.Add(new(First) { LongLeasesFor = TimeSpan.FromSeconds(100) });
+        _horizon.Add(new(Second) { LongLeasesFor = TimeSpan.FromMinutes(5) });
+        _horizon.OnWriting(TimeSpan.FromMinutes(10));
         _peers.Silent.Add(First);
+        _peers.Set(First, status);
 
         LoseData();
 
+        AssertEndsAfter(100);
+    }
+
+    [Fact]
+    public void Extension_ForASilentSilo_IsCertainOnceThatIsDeadOrThisOneStops()
+    {
+        _peers.Silent.Add(First);
+        LoseData();
+        Assert.True(IsProlongedAfter(5));
+        Assert.Equal(TimeSpan.Zero, _loss.CertainFor);
+
+        _loss.IsAbandoned = true;
+        Assert.Equal(DefaultTtl - 5, _loss.CertainFor.TotalSeconds, precision: 3);
+        _loss.IsAbandoned = false;
+        _peers.Set(First, SiloStatus.Dead);
         Assert.True(IsProlongedAfter(0));
-        AssertEndsAfter(left.TotalSeconds);
+        Assert.Equal(DefaultTtl - 5, _loss.CertainFor.TotalSeconds, precision: 3);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Loss_ThatEverySiloHasRestored_LeavesOutdatedLeasesOnlyIfOneSharesKeys(bool sharesKeys)
+    {
+        _peers.ReportOf = silo => new(silo) { MayHaveOutdatedLeases = sharesKeys && silo.Equals(First) };
+        LoseData();
+
+        Assert.False(IsProlongedAfter(0));
+
+        Assert.Equal(sharesKeys, _prolongation.MayHaveOutdatedLeases);
+    }
+
+    [Fact]
+    public void FirstContact_BesideAPredecessorThatHasCrashedUnnoticed_WaitsForItsLeases()
+    {
+        _peers.Silent.Add(First);
+
+        LoseData(age: 4, predecessors: new([First, Second], TimeSpan.MinValue));
+
+        Assert.True(IsProlongedAfter(10 - Moment));
+        Assert.Null(_prolongation.Announced);
+        Assert.True(IsProlongedAfter(Moment));
+        Assert.NotNull(_prolongation.Announced);
+        AssertEndsAfter(DefaultTtl - 14);
     }
 
     [Fact]
@@ -248,7 +291,7 @@ public sealed class GraceProlongationTests
         _peers.Silent.Add(First);
         _horizon.OnOwnerLost(_clock.Now);
 
-        LoseData(crashedUntil: _clock.Now + TimeSpan.FromSeconds(crashedFor));
+        LoseData(predecessors: new([Second], _clock.Now + TimeSpan.FromSeconds(crashedFor)));
 
         Assert.Equal(crashedFor > 0, IsProlongedAfter(Math.Max(0, crashedFor - Moment)));
         Assert.False(IsProlongedAfter(Moment));
@@ -265,17 +308,17 @@ public sealed class GraceProlongationTests
         Assert.False(IsProlongedAfter(0));
     }
 
-    /// <param name="crashedUntil">Given for a first contact.</param>
-    private void LoseData(double age = 0, TimeSpan? crashedUntil = null)
+    /// <param name="predecessors">Given for a first contact.</param>
+    private void LoseData(double age = 0, Predecessors? predecessors = null)
     {
         _loss = new()
         {
             ServerId = "run",
             Age = TimeSpan.FromSeconds(age),
             GracePeriod = TimeSpan.FromSeconds(3),
-            IsFirstContact = crashedUntil is not null,
+            IsFirstContact = predecessors is not null,
         };
-        _prolongation = new(_loss, _horizon, _peers, crashedUntil ?? TimeSpan.MinValue, _clock);
+        _prolongation = new(_loss, _horizon, _peers, predecessors ?? new([], TimeSpan.MinValue), _clock);
     }
 
     /// <summary>The first step asks the other silos, and the second reads their answers.</summary>

@@ -45,6 +45,25 @@ public sealed class DataLossReportTests
     }
 
     [RedisFact]
+    public async Task Extension_ThatIsCertain_OutlastsItsProcess()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var detector = (await WatchAsync(rig, rig.Server.EndPoint)).Find<IDetectsDataLoss>()!;
+        await rig.FlushAsync();
+        Assert.True(await detector.ProbeAsync("k"));
+        var end = TimeProvider.System.Monotonic() + Long;
+
+        Last.Extension.Announce(end, end);
+        Assert.True(await detector.ProbeAsync("k"));
+        Last.Extension.Dispose();
+
+        var left = await (await rig.PlainAsync()).KeyTimeToLiveAsync("{lock:}:restoring");
+        Assert.InRange(left ?? default, Long / 2, Long);
+        var reply = await rig.Service(Store(rig, rig.Server.EndPoint)).TryAsync("k");
+        Assert.Contains("event 1037", reply.Cause, StringComparison.Ordinal);
+    }
+
+    [RedisFact]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Extension_AfterASentinelFailover_StopsTheGrantsOfAllProcesses()
     {
@@ -153,7 +172,7 @@ public sealed class DataLossReportTests
     private async Task AssertExtendedAsync(RedisRig rig, ILeaseStore store, string address, LockKey key)
     {
         await Poll.UntilAsync(() => !_reported.IsEmpty, "the report", LockRequests.Patience);
-        Last.Extension.AnnounceUntil(TimeProvider.System.Monotonic() + Long);
+        Last.Extension.Announce(TimeSpan.MinValue, TimeProvider.System.Monotonic() + Long);
         var other = Store(rig, address);
         foreach (var detector in new[] { other, store }.Select(static each => each.Find<IDetectsDataLoss>()!))
         {

@@ -32,7 +32,8 @@ internal sealed class ModelRedis(Simulator simulator)
     }
 
     /// <param name="limit">The total length to which the caller extends the grace period.</param>
-    public RestartProbeResult Probe(TimeSpan limit)
+    /// <param name="certainFor">For how long it must last in any case.</param>
+    public RestartProbeResult Probe(TimeSpan limit, TimeSpan certainFor)
     {
         var now = simulator.Now;
         var isNew = Marker is null;
@@ -43,6 +44,7 @@ internal sealed class ModelRedis(Simulator simulator)
         }
 
         var wanted = new[] { now + GracePeriodExtender.Step, _since + limit }.Min();
+        wanted = new[] { wanted, now + certainFor }.Max();
         if (wanted > now && wanted > _extendedUntil)
         {
             _extendedUntil = wanted;
@@ -53,7 +55,7 @@ internal sealed class ModelRedis(Simulator simulator)
         return new(Marker!, now - _since, Uptime: null, ShowsFailovers: true)
         {
             HasWrittenMarker = isNew,
-            ExtendedFor = _extendedUntil > now ? _extendedUntil - now : default,
+            ExtendedFor = new(Math.Clamp((_extendedUntil - now).Ticks, 0, GracePeriodExtender.Step.Ticks)),
         };
     }
 }

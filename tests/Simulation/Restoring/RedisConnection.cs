@@ -96,7 +96,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     private async Task<bool> ProbeAsync()
     {
         var limit = new[] { _extender.Limit, _grace.AnnouncedLength }.Max();
-        if (await CallAsync<RestartProbeResult?>(() => Redis.Probe(limit)) is not { } report)
+        var certainFor = _grace.Loss?.CertainFor ?? default;
+        if (await CallAsync<RestartProbeResult?>(() => Redis.Probe(limit, certainFor)) is not { } report)
         {
             return false;
         }

@@ -73,6 +73,18 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         }
     }
 
+    /// <summary>What is left of the configured length.</summary>
+    public TimeSpan RegularLeft
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return new(Math.Max(0, (_regularEnd - time.Monotonic()).Ticks));
+            }
+        }
+    }
+
     /// <summary>Whether the server has reported when its grace period began.</summary>
     public bool IsKnown => Left() is not null;
 
@@ -91,6 +103,10 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         CultureInfo.InvariantCulture,
         $"{master} restarted or failed over and may have lost leases, so it grants no lock for another "
         + $"{OptionRanges.Show(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)))} (GracePeriod)");
+
+    /// <summary>Explains the same while the grace period lasts beyond its configured length.</summary>
+    public static string DescribeExtended(string master, TimeSpan left) =>
+        $"{Describe(master, left)}, or longer while leases have not been restored; event 1037 names a silo's reason";
 
     /// <summary>The remaining time of the grace period, or null while the server is unknown.</summary>
     public TimeSpan? Left()

@@ -181,7 +181,9 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             }
             else if (left > MaxDelay || grace.IsExtended)
             {
-                master.End(call, MasterReply.Unanswered(GracePeriod.Describe(master.Name, left)));
+                master.End(call, MasterReply.Unanswered(left > grace.RegularLeft + MaxDelay || grace.IsExtended
+                    ? GracePeriod.DescribeExtended(master.Name, left)
+                    : GracePeriod.Describe(master.Name, left)));
             }
             else if (left > TimeSpan.Zero)
             {

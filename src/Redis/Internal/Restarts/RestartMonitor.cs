@@ -317,7 +317,7 @@ internal sealed class RestartMonitor : IDisposable
             grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(),
             RedisKeys.Restoring(grace.Tag), (long)GracePeriodExtender.Step.TotalMilliseconds,
             (long)Math.Max(_extension.Limit.TotalMilliseconds, grace.AnnouncedLength.TotalMilliseconds),
-            RedisValue.Null,
+            (long)(grace.Loss?.CertainFor.TotalMilliseconds ?? 0), RedisValue.Null,
         ];
         if (teaches)
         {
@@ -377,7 +377,7 @@ internal sealed class RestartMonitor : IDisposable
             _log.RedisIsYoung(_master.Name, InSeconds(age), InSeconds(_maxTtl - age));
         }
 
-        _log.ServerChanged(_master.Name, InSeconds(grace.Left() ?? TimeSpan.Zero));
+        _log.ServerChanged(_master.Name, InSeconds(grace.RegularLeft));
         MayHaveForgotten?.Invoke();
     }
 }

@@ -3,8 +3,9 @@
 --
 -- KEYS: the marker, the last promotion that was seen, and the last marker that was written for a known change.
 -- ARGV: the marker that the client read last, or empty; a random id; the client's clock in milliseconds; the key that
--- extends the grace period; the milliseconds of one extension; and the total length to which this client extends the
--- period, or 0. That key is not in KEYS, so that restarts are detected even if an ACL forbids it.
+-- extends the grace period; the milliseconds of one extension; the total length to which this client extends the
+-- period, or 0; and the milliseconds for which it must last even if this client stops, or 0.
+-- That key is not in KEYS, so that restarts are detected even if an ACL forbids it.
 -- Returns the marker, the milliseconds since the grace period began, the uptime in milliseconds or -1, 1 if a failover
 -- can be detected, 1 if the server has or recently had a replica, the milliseconds left of the extension, and 1 if this
 -- call wrote the marker.
@@ -42,6 +43,10 @@ local elapsed = time.err and knew_another and 0 or now - since
 local has_replica = string.find(roles, 'repl_backlog_active:1') or string.find(roles, 'connected_slaves:[1-9]')
 local step, limit = tonumber(ARGV[5]), tonumber(ARGV[6])
 local extension = redis.pcall('PTTL', ARGV[4])
+if type(extension) == 'number' and tonumber(ARGV[7]) > math.max(0, extension) then
+  redis.pcall('SET', ARGV[4], '1', 'PX', ARGV[7])
+  extension = tonumber(ARGV[7])
+end
 extension = type(extension) == 'number' and math.max(0, math.min(extension, step)) or 0
 local wanted = math.min(step, limit - elapsed)
 if limit > 0 and wanted > extension then
