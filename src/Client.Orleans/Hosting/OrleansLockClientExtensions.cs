@@ -62,6 +62,7 @@ public static class OrleansLockClientExtensions
         }
 
         ShortenGatewayRefresh(services, transport);
+        SiloStopHook.AddTo(services);
         return builder.UseService(transport, provider => OrleansLockService.CreateFor(provider, options));
     }
 

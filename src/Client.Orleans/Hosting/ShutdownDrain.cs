@@ -15,7 +15,7 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
     private readonly IHostApplicationLifetime? _host = application.GetService<IHostApplicationLifetime>();
     private readonly ILocalSilo? _lockHost = application.GetService<ILocalSilo>();
     private readonly IOptions<HostOptions>? _options = application.GetService<IOptions<HostOptions>>();
-    private bool _stopsRemainingHoldersLater;
+    private readonly SiloStopHook? _siloStop = application.GetService<SiloStopHook>();
 
     /// <summary>How much longer Orleans may be delayed; null unless the drain has begun.</summary>
     private TimeSpan? _timeLeft;
@@ -27,7 +27,7 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
     public void Register()
     {
         application.GetService<IServiceLifecycle>()?.Stopping.Register((_, timeout) => DrainAsync(timeout));
-        _stopsRemainingHoldersLater = SiloLifecycle.TryRunAfterDeactivation(application, StopRemainingHoldersAsync);
+        _siloStop?.Add(StopRemainingHoldersAsync);
         _host?.ApplicationStarted.Register(() => StopOrder.Prepare(Services));
     }
 
@@ -45,7 +45,7 @@ internal sealed class ShutdownDrain(IServiceProvider application, RunningWork wo
             : Task.CompletedTask;
         await WaitAsync(Task.WhenAll(holders, work.StopAsync(Options.ServicesStopConcurrently)), cancellationToken)
             .ConfigureAwait(false);
-        if (!_stopsRemainingHoldersLater)
+        if (_siloStop is not { IsInSilo: true })
         {
             await StopRemainingHoldersAsync(cancellationToken).ConfigureAwait(false);
         }
