@@ -6,7 +6,7 @@ namespace LockActors.Actors;
 /// or outlasted by the grace period. Its methods may be called within an actor's turn, and must not block.</summary>
 internal interface IRestoreCoordinator
 {
-    /// <summary>The number of data losses after which this silo has finished waiting for the others.</summary>
+    /// <summary>The number of data losses after which this silo has finished waiting for other silos.</summary>
     int SettledLosses { get; }
 
     /// <summary>Whether this silo extends a grace period now, because a lost lease may be valid and missing.</summary>

@@ -61,7 +61,7 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
             one.DueAt = now + one.Pause;
         }
 
-        // A silo that does not answer must not delay the answers of the others.
+        // A silo that does not answer must not delay the answers of other silos.
         var silos = peers.All.Where(static peer => peer.IsCallable).Select(static peer => peer.Address);
         await Task.WhenAll(silos.Append(peers.Self).Select(silo => OfferAsync(silo, due)))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -3,8 +3,8 @@ using static LockActors.Engine.TimeMath;
 
 namespace LockActors.Grains;
 
-/// <summary>Knows which silos may own leases, until when the leases of each may be valid, and until when those that
-/// have no restorer may be. Thread-safe.</summary>
+/// <summary>Knows which silos may own leases, until when the leases of each may be valid, and until when a lease
+/// without a restorer may be. Thread-safe.</summary>
 /// <param name="maxTtl">The longest TTL that the silos grant.</param>
 internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
 {

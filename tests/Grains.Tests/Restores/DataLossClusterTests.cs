@@ -149,7 +149,7 @@ public sealed class DataLossClusterTests : IAsyncLifetime
     private static Task<AcquireReply> TryAsync(ILockService service, LockKey key) =>
         service.AcquireAsync(key, Request() with { Wait = TimeSpan.Zero }).AsTask();
 
-    /// <returns>A lease of the first silo, of which the others have been told.</returns>
+    /// <returns>A lease of the first silo, of which the other silos have been told.</returns>
     private async Task<LeaseId> StartAsync(
         bool hasFilter = false, bool isOfRelease010 = false, TimeProvider? clockOfFirst = null)
     {

@@ -3,7 +3,7 @@ using static LockActors.Grains.Tests.FakeRestorePeers;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>A silo tells the others of leases that last longer than the default TTL.</summary>
+/// <summary>A silo tells other silos of leases that last longer than the default TTL.</summary>
 public sealed class LongLeaseTests
 {
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(100);
