@@ -40,7 +40,12 @@ public sealed partial class LockMachine
     /// only keeps what this machine has written before.</summary>
     internal bool IsGranting => _store.Purpose is StoreCallPurpose.Grant or StoreCallPurpose.Upgrade
         || (_store.Purpose == StoreCallPurpose.Renew
-            && (_lease.IsUnclaimed || _store.Batch is not null || _renewals.AskForGrant));
+            && ((_lease.IsUnclaimed && !OnlyProtectsUnknownHolders)
+                || _store.Batch is not null || _renewals.AskForGrant));
+
+    /// <summary>Whether the claim in flight serves no holder, and only records that the lease has unknown ones. Another
+    /// activation has then restored the lease without the holders that were known here.</summary>
+    private bool OnlyProtectsUnknownHolders => _holders.Unknown is not null && _renewals.AskOnlyForRewrite;
 
     /// <summary>The extension of the held lease that is in flight, or null.</summary>
     internal LeaseExtension? ExtensionInFlight => _store.Purpose == StoreCallPurpose.Renew && _lease.IsHeld

@@ -61,6 +61,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("400000001-400000040")]
     [InlineData("400000184")]
     [InlineData("400000781")]
+    [InlineData("400001039")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -15,6 +15,10 @@ internal struct PendingRenewals
     public readonly bool AskForGrant =>
         Array.Exists(Asked.ToArray(), static call => !call.Request.IsNone || call.Confirmation is not null);
 
+    /// <summary>Whether there are such calls, and none of them is that of a holder.</summary>
+    public readonly bool AskOnlyForRewrite =>
+        !Asked.IsEmpty && Array.TrueForAll(Asked.ToArray(), static call => call.Holder.IsNone);
+
     /// <summary>Describes the last extension, by the calls that it serves.</summary>
     public readonly LeaseExtension Describe(in Lease lease)
     {
