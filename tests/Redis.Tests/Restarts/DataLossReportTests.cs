@@ -115,6 +115,22 @@ public sealed class DataLossReportTests
     }
 
     [RedisFact]
+    public async Task FirstContact_WhenTheReplyWithTheNewMarkerIsLost_IsStillReported()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        await rig.FlushAsync();
+        await using var relay = new MarkerDroppingRelay(rig.Server);
+        var detector = Store(rig, relay.EndPoint).Find<IDetectsDataLoss>()!;
+        List<DataLoss> losses = [];
+
+        await Poll.UntilAsync(() => detector.ProbeAsync("k").AsTask(), "a probe", LockRequests.Patience);
+
+        detector.DataLost += losses.Add;
+        Assert.True(relay.HasDropped);
+        Assert.True(Assert.Single(losses).IsFirstContact);
+    }
+
+    [RedisFact]
     public async Task Loss_DuringAnExtension_SupersedesTheEarlierOne()
     {
         await using var rig = await RedisRig.StartAsync();

@@ -36,8 +36,7 @@ internal sealed class ModelRedis(Simulator simulator)
     public RestartProbeResult Probe(TimeSpan limit, TimeSpan certainFor)
     {
         var now = simulator.Now;
-        var isNew = Marker is null;
-        if (isNew)
+        if (Marker is null)
         {
             _since = now;
             Marker = $"run{Losses} {now.Ticks}";
@@ -52,9 +51,8 @@ internal sealed class ModelRedis(Simulator simulator)
             _lastProlongedLoss = Losses;
         }
 
-        return new(Marker!, now - _since, Uptime: null, ShowsFailovers: true)
+        return new(Marker, now - _since, Uptime: null, ShowsFailovers: true)
         {
-            HasWrittenMarker = isNew,
             ExtendedFor = new(Math.Clamp((_extendedUntil - now).Ticks, 0, GracePeriodExtender.Step.Ticks)),
         };
     }

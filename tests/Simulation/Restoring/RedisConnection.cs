@@ -97,7 +97,16 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     {
         var limit = new[] { _extender.Limit, _grace.AnnouncedLength }.Max();
         var certainFor = _grace.Loss?.CertainFor ?? default;
-        if (await CallAsync<RestartProbeResult?>(() => Redis.Probe(limit, certainFor)) is not { } report)
+        var mayWriteMarker = _grace.MayWriteMarker;
+        var (lacksMarker, report) = await CallAsync<(bool, RestartProbeResult?)>(
+            () => Redis.Marker is null && !mayWriteMarker ? (true, null) : (false, Redis.Probe(limit, certainFor)));
+        if (lacksMarker)
+        {
+            _grace.OnMarkerMissing();
+            return await ProbeAsync();
+        }
+
+        if (report is null)
         {
             return false;
         }

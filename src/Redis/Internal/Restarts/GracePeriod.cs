@@ -22,6 +22,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
     private TimeSpan _regularEnd;
     private volatile bool _isEndConfirmed;
     private volatile bool _isUnwatched;
+    private volatile bool _hasFoundNoMarker;
     private bool _isReplicated;
     private long _generation;
     private Task? _probe;
@@ -95,6 +96,10 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
     /// probe.</summary>
     public string Marker => _marker;
 
+    /// <summary>Whether a probe may write a new marker. At the first contact, a probe must have found it missing
+    /// before. The write hides that sign of a data loss, and its reply may be lost or overtaken by another.</summary>
+    public bool MayWriteMarker => _marker.Length > 0 || _hasFoundNoMarker;
+
     /// <summary>What a script must find before it writes a new lease; null where scripts cannot read it.</summary>
     public RestartMarker? Expected => _expected;
 
@@ -152,6 +157,9 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
         }
     }
 
+    /// <summary>Notes that the server had no current marker when this process first reached it.</summary>
+    public void OnMarkerMissing() => _hasFoundNoMarker = true;
+
     public void OnPollSkipped() => _isUnwatched = true;
 
     /// <summary>Notes that a probe has checked everything that the skipped polls would have.</summary>
@@ -179,7 +187,7 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
             // A marker that was there before this process came is left to the processes that knew the earlier one.
             var isFirstContact = _marker.Length == 0;
             var isLoss = isFirstContact
-                ? report.HasWrittenMarker
+                ? _hasFoundNoMarker
                 : generation == _generation && report.Marker.Length > 0 && report.Marker != _marker;
             if (!isLoss || length == TimeSpan.Zero || report.Marker == _markerOfLoss)
             {

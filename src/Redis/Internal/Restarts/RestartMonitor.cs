@@ -312,13 +312,6 @@ internal sealed class RestartMonitor : IDisposable
 
     private async Task<RestartProbeResult> AskAsync(IConnectionMultiplexer connection, GracePeriod grace, bool teaches)
     {
-        RedisValue[] values =
-        [
-            grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(),
-            RedisKeys.Restoring(grace.Tag), (long)GracePeriodExtender.Step.TotalMilliseconds,
-            (long)Math.Max(_extension.Limit.TotalMilliseconds, grace.AnnouncedLength.TotalMilliseconds),
-            (long)(grace.Loss?.CertainFor.TotalMilliseconds ?? 0), RedisValue.Null,
-        ];
         if (teaches)
         {
             // Load the script first, on the same connection: a server that lacks it later has restarted.
@@ -330,13 +323,32 @@ internal sealed class RestartMonitor : IDisposable
 
         try
         {
-            var probe = _master.Link.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys);
-            return RestartProbeResult.Of(await probe.Observed().WaitAsync(ProbeTimeout, _time).ConfigureAwait(false));
+            var reply = await RunProbeScriptAsync(connection, grace).ConfigureAwait(false);
+            if (reply.Length == 0)
+            {
+                grace.OnMarkerMissing();
+                reply = await RunProbeScriptAsync(connection, grace).ConfigureAwait(false);
+            }
+
+            return RestartProbeResult.Of(reply);
         }
         catch (RedisServerException error) when (IsForbidden(error) && !RedisErrorParser.IsOfReplica(error))
         {
             return RestartProbeResult.Forbidden;
         }
+    }
+
+    private Task<RedisResult> RunProbeScriptAsync(IConnectionMultiplexer connection, GracePeriod grace)
+    {
+        RedisValue[] values =
+        [
+            grace.Marker, Guid.NewGuid().ToString("N"), _time.GetUtcNow().ToUnixTimeMilliseconds(),
+            RedisKeys.Restoring(grace.Tag), (long)GracePeriodExtender.Step.TotalMilliseconds,
+            (long)Math.Max(_extension.Limit.TotalMilliseconds, grace.AnnouncedLength.TotalMilliseconds),
+            (long)(grace.Loss?.CertainFor.TotalMilliseconds ?? 0), grace.MayWriteMarker ? 1 : 0, RedisValue.Null,
+        ];
+        var probe = _master.Link.EvaluateAsync(connection, ServerScripts.Serving, values, grace.Keys);
+        return probe.Observed().WaitAsync(ProbeTimeout, _time);
     }
 
     private void WarnOnceIfFailoversAreUndetected(RestartProbeResult report)

@@ -18,10 +18,6 @@ internal sealed record RestartProbeResult(string Marker, TimeSpan Elapsed, TimeS
     /// <summary>For how long its grace period still lasts because a process is restoring leases.</summary>
     public TimeSpan ExtendedFor { get; init; }
 
-    /// <summary>Whether this probe wrote the marker, and so was the first to reach the server since it changed.
-    /// </summary>
-    public bool HasWrittenMarker { get; init; }
-
     /// <summary>The first part of the marker, which a flush keeps if the server reports its run id.</summary>
     public static string ServerIdOf(string marker) => marker.Split(' ')[0];
 
@@ -41,6 +37,5 @@ internal sealed record RestartProbeResult(string Marker, TimeSpan Elapsed, TimeS
         {
             IsReplicated = (long)reply[4] == 1,
             ExtendedFor = TtlConverter.In((long)reply[5]),
-            HasWrittenMarker = (long)reply[6] == 1,
         };
 }

@@ -4,12 +4,12 @@
 -- KEYS: the marker, the last promotion that was seen, and the last marker that was written for a known change.
 -- ARGV: the marker that the client read last, or empty; a random id; the client's clock in milliseconds; the key that
 -- extends the grace period; the milliseconds of one extension; the total length to which this client extends the
--- period, or 0; and the milliseconds for which it must last even if this client stops, or 0.
+-- period, or 0; the milliseconds for which it must last even if this client stops, or 0; and 1 if this call may write
+-- the marker.
 -- That key is not in KEYS, so that restarts are detected even if an ACL forbids it.
 -- Returns the marker, the milliseconds since the grace period began, the uptime in milliseconds or -1, 1 if a failover
--- can be detected, 1 if the server has or recently had a replica, the milliseconds left of the extension, and 1 if this
--- call wrote the marker.
--- A replica returns {error}.
+-- can be detected, 1 if the server has or recently had a replica, and the milliseconds left of the extension.
+-- Returns {} if the server needs a marker that this call may not write. A replica returns {error}.
 --
 -- The marker is 'ID SINCE': the server's run id, or the random id if it reports none, and the start of the grace
 -- period. A server without a marker may be a new installation, so the period counts from the server's start. The first
@@ -28,8 +28,8 @@ local id = run or known or ARGV[2]
 local followed = string.match(roles, 'master_replid2:0*([1-9a-f]%x*)')
 local took_over = followed and followed ~= redis.call('GET', KEYS[2])
 local knew_another = ARGV[1] ~= '' and ARGV[1] ~= marker
-local is_new = known ~= id or took_over or (knew_another and redis.call('GET', KEYS[3]) ~= marker)
-if is_new then
+if known ~= id or took_over or (knew_another and redis.call('GET', KEYS[3]) ~= marker) then
+  if ARGV[8] ~= '1' then return {} end
   local has_changed = marker or took_over or knew_another
   since = string.format('%.0f', has_changed and now or seconds and math.max(0, now - seconds * 1000) or 0)
   marker = id .. ' ' .. since
@@ -54,4 +54,4 @@ if limit > 0 and wanted > extension then
   extension = wanted
 end
 local uptime = seconds and seconds * 1000 or -1
-return {marker, elapsed, uptime, run and 1 or 0, has_replica and 1 or 0, extension, is_new and 1 or 0}
+return {marker, elapsed, uptime, run and 1 or 0, has_replica and 1 or 0, extension}
