@@ -93,6 +93,30 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Renew(Grain, lease);
     }
 
+    /// <summary>After a data loss, a standby may make no write that counts as a grant.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Holder_ThatTheRestoredLeaseLacks_IsProtectedByItsStandbyWithoutAGrant(LockMode mode)
+    {
+        var first = Hold(Grain, Request(1, mode));
+        Hold(Standby, Request(2, mode));
+        Key.GoBackTo(new());
+        Key.Run(Grain, static rig => rig.Reclaim());
+        Renew(Key.Start(), first);
+        Pass(0.1);
+
+        Standby.Reclaim();
+        while (Standby.Effect.Verb != StoreVerb.None)
+        {
+            Assert.False(Standby.Machine.IsGranting);
+            Standby.AnswerFrom(Key.Store);
+        }
+
+        Release(Grain, first, 1);
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     private void LoseDataAndRestoreAtStandby()
     {
         Key.GoBackTo(new());
