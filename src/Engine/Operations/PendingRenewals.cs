@@ -73,6 +73,22 @@ internal struct PendingRenewals
         return false;
     }
 
+    /// <summary>Whether a renewal or confirmation is that of a holder whose deadline has passed. An exclusive holder
+    /// always counts, because it also expires with its last unconfirmed hold.</summary>
+    public readonly bool HasExpiringHolder(in Holders holders, TimeSpan now)
+    {
+        foreach (ref readonly var call in _calls.All)
+        {
+            if (call.Request.IsNone && holders.Find(call.Holder) is { } holder
+                && (holder == holders.Only || holder.Deadline <= now))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public RenewalRequest[] TakeAll() => _calls.Take(all: true);
 
     /// <summary>Removes and returns the calls of the new holders that have not been answered yet.</summary>
