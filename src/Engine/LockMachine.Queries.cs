@@ -77,6 +77,15 @@ public sealed partial class LockMachine
         ? _lease.Origin != LeaseOrigin.Recovered && _lease.Token >= token && _lease.Deadline > now
         : _loader.Migration?.LeaseAt(now)?.Token >= token;
 
+    /// <summary>How much longer a holder may rely on a lease that is known here: one that is held, is being written,
+    /// has migrated here, or was lost by the store.</summary>
+    internal TimeSpan LongestValidity(TimeSpan now)
+    {
+        var held = _lease.IsHeld ? _lease.Deadline : LongAgo;
+        var beingWritten = Drift.GrantorDeadline(now, _store.Ttl);
+        return Later(Later(held, beingWritten), Later(UnloadedLeaseUntil, _pause.BarredUntil)) - now;
+    }
+
     /// <summary>Whether a call that waits for the load in flight names a lease that is neither known here nor among the
     /// loaded ones.</summary>
     internal bool LacksLeaseOfCaller(RestoredLease[] loaded)

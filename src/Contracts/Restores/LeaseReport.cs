@@ -23,4 +23,9 @@ internal sealed record LeaseReport([property: Id(0)] SiloAddress Silo)
     /// ended there.</summary>
     [Id(4)]
     public bool MayHaveOutdatedLeases { get; init; }
+
+    /// <summary>Orders the values of <see cref="LongLeasesFor"/>, so that a late report replaces no newer one.
+    /// </summary>
+    [Id(5)]
+    public long LongLeasesVersion { get; init; }
 }

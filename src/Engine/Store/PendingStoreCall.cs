@@ -30,6 +30,9 @@ internal struct PendingStoreCall()
     /// <summary>The waiters that the call in flight may serve, or null.</summary>
     public readonly GrantBatch? Batch => IsBusy ? _effect.Batch : null;
 
+    /// <summary>The TTL that the call in flight writes; zero without one.</summary>
+    public readonly TimeSpan Ttl => IsBusy ? _effect.Ttl : TimeSpan.Zero;
+
     public readonly bool CanStart(TimeSpan now) => !IsBusy && Retry.At <= now;
 
     /// <summary>Whether the store has failed, and the retry is not due yet or is in flight.</summary>

@@ -5,19 +5,19 @@ namespace LockActors.Grains;
 /// <summary>Tells the other silos of this silo's long leases, so that they know how long to wait if it fails.</summary>
 internal sealed class LeaseAnnouncer(LeaseHorizon horizon, IRestorePeers peers, TimeProvider time)
 {
-    /// <summary>The silos that have the latest report, or are being sent it. A longer lease replaces the set.</summary>
+    /// <summary>The silos that have the latest report, or are being sent it. A new bound replaces the set.</summary>
     private volatile ConcurrentDictionary<SiloAddress, bool> _told = new();
 
     /// <summary>The silos with a call in flight, which limits the calls to a silent silo.</summary>
     private readonly ConcurrentDictionary<SiloAddress, bool> _busy = new();
 
-    /// <summary>Reports that a lease lasts longer than any that the other silos know of.</summary>
-    public void OnLongerLease() => _told = new();
+    /// <summary>Notes that the other silos have an outdated <see cref="LongLeaseBound"/>.</summary>
+    public void OnBoundChanged() => _told = new();
 
     /// <summary>Sends a report to each silo that lacks it, such as one that has joined or did not answer.</summary>
     public void Announce()
     {
-        if (horizon.LongLeasesUntil <= time.Monotonic())
+        if (horizon.LongLeases.Highest <= time.Monotonic())
         {
             return;
         }

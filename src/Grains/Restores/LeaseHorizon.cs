@@ -8,16 +8,11 @@ namespace LockActors.Grains;
 /// <param name="maxTtl">The longest TTL that the silos grant.</param>
 internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
 {
-    /// <summary>The most by which the end of a long lease is rounded up, so that not every write needs a report.
-    /// </summary>
-    public static readonly TimeSpan Rounding = TimeSpan.FromSeconds(10);
-
     private readonly TimeSpan _defaultTtl = Earlier(LockRequest.DefaultTtl, maxTtl);
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, Role> _roles = [];
-    private readonly Dictionary<SiloAddress, TimeSpan> _longLeasesOfOthers = [];
+    private readonly Dictionary<SiloAddress, (TimeSpan Until, long Version)> _longLeasesOfOthers = [];
     private bool _hasRead;
-    private long _longLeasesUntilTicks = LongAgo.Ticks;
     private TimeSpan _unclaimedUntil = LongAgo;
 
     /// <summary>What a silo of the membership table means for the leases. Only an owner changes its role.</summary>
@@ -41,11 +36,7 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
     }
 
     /// <summary>Until when a lease of this silo with more than the default TTL may be valid.</summary>
-    public TimeSpan LongLeasesUntil
-    {
-        get => new(Volatile.Read(ref _longLeasesUntilTicks));
-        private set => Volatile.Write(ref _longLeasesUntilTicks, value.Ticks);
-    }
+    public LongLeaseBound LongLeases { get; } = new(Earlier(LockRequest.DefaultTtl, maxTtl), time);
 
     /// <summary>Until when a lease of a silo may be valid that it last wrote at some time.</summary>
     /// <param name="owner">Default: this silo.</param>
@@ -53,31 +44,8 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
     {
         lock (_gate)
         {
-            return Later(
-                Drift.GrantorDeadline(writtenAt, _defaultTtl),
-                owner is null ? LongLeasesUntil : _longLeasesOfOthers.GetValueOrDefault(owner, LongAgo));
-        }
-    }
-
-    /// <summary>Records that this silo writes a lease, or takes one over.</summary>
-    /// <returns>Whether the other silos must be told, because it lasts longer than they expect.</returns>
-    public bool OnWriting(TimeSpan ttl)
-    {
-        if (ttl <= _defaultTtl)
-        {
-            return false;
-        }
-
-        var end = Drift.GrantorDeadline(time.Monotonic(), ttl);
-        if (end <= LongLeasesUntil)
-        {
-            return false;
-        }
-
-        lock (_gate)
-        {
-            LongLeasesUntil = Later(LongLeasesUntil, end + Earlier(Rounding, ttl - _defaultTtl));
-            return true;
+            var longLeases = owner is null ? LongLeases.Current : LongLeasesOf(owner);
+            return Later(Drift.GrantorDeadline(writtenAt, _defaultTtl), longLeases.Until);
         }
     }
 
@@ -145,9 +113,11 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
         lock (_gate)
         {
             var now = time.Monotonic();
+            var longLeases = LongLeases.Current;
             return new(self)
             {
-                LongLeasesFor = Later(LongLeasesUntil, now) - now,
+                LongLeasesFor = Later(longLeases.Until, now) - now,
+                LongLeasesVersion = longLeases.Version,
                 UnclaimedFor = Later(_unclaimedUntil, now) - now,
             };
         }
@@ -158,8 +128,11 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
         lock (_gate)
         {
             var now = time.Monotonic();
-            _longLeasesOfOthers[report.Silo] = Later(
-                _longLeasesOfOthers.GetValueOrDefault(report.Silo, LongAgo), now + report.LongLeasesFor);
+            if (report.LongLeasesVersion >= LongLeasesOf(report.Silo).Version)
+            {
+                _longLeasesOfOthers[report.Silo] = (now + report.LongLeasesFor, report.LongLeasesVersion);
+            }
+
             _unclaimedUntil = Later(_unclaimedUntil, now + report.UnclaimedFor);
             if (report.HasHandedOverAll)
             {
@@ -167,4 +140,7 @@ internal sealed class LeaseHorizon(TimeSpan maxTtl, TimeProvider time)
             }
         }
     }
+
+    private (TimeSpan Until, long Version) LongLeasesOf(SiloAddress silo) =>
+        _longLeasesOfOthers.GetValueOrDefault(silo, (LongAgo, 0));
 }

@@ -86,9 +86,9 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
 
     public void OnWriting(TimeSpan ttl)
     {
-        if (_horizon.OnWriting(ttl))
+        if (_horizon.LongLeases.OnWriting(ttl))
         {
-            _announcer.OnLongerLease();
+            _announcer.OnBoundChanged();
 
             // Not within the actor's turn.
             _membershipTimer.Change(TimeSpan.Zero, MembershipPoll);
@@ -125,8 +125,7 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
         using var timeout = new CancellationTokenSource(LongestWait, _time);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         await AwaitClaimsAsync(waiting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var hasHandedOverAll = !_table.Index.All().Concat(_table.FormerOwners.All())
-            .Any(static actor => actor.Restores(default));
+        var hasHandedOverAll = !AllActors().Any(static actor => actor.Restores(default));
         await _announcer.AnnounceStopAsync(hasHandedOverAll).Observed().WaitAsync(LongestWait, _time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -158,8 +157,26 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
     private void ReadMembership()
     {
         _horizon.FindOwners(_peers);
+        LowerLongLeaseBound();
         _announcer.Announce();
     }
+
+    private void LowerLongLeaseBound()
+    {
+        if (_horizon.LongLeases.TryLower(FindLongestValidity))
+        {
+            _announcer.OnBoundChanged();
+        }
+    }
+
+    private TimeSpan FindLongestValidity()
+    {
+        Func<LockMachine, TimeSpan> validityOf = machine => machine.LongestValidity(_table.Time.Monotonic());
+        return AllActors().Select(actor => actor.Read(validityOf)).DefaultIfEmpty().Max();
+    }
+
+    /// <summary>Lists the former owners last, so that an actor is not missed while it leaves the index.</summary>
+    private IEnumerable<LockActor> AllActors() => _table.Index.All().Concat(_table.FormerOwners.All());
 
     private void CheckHandOvers()
     {

@@ -195,7 +195,7 @@ public sealed class GraceProlongationTests
     {
         _horizon.Add(new(First) { LongLeasesFor = TimeSpan.FromSeconds(100) });
         _horizon.Add(new(Second) { LongLeasesFor = TimeSpan.FromMinutes(5) });
-        _horizon.OnWriting(TimeSpan.FromMinutes(10));
+        _horizon.LongLeases.OnWriting(TimeSpan.FromMinutes(10));
         _peers.Silent.Add(First);
         _peers.Set(First, status);
 

@@ -11,6 +11,7 @@ public sealed class LeaseHandOverTests : IDisposable
 {
     private static readonly LockKey Key = "k";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongTtl = TimeSpan.FromMinutes(10);
 
     private readonly SimClock _clock = new();
     private readonly FakeRestorePeers _peers = new();
@@ -168,6 +169,44 @@ public sealed class LeaseHandOverTests : IDisposable
         Assert.True(report!.UnclaimedFor > LockRequest.DefaultTtl);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task LongLease_IsReportedUntilItsRelease(LockMode mode)
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            var request = PausingCluster.Request(mode) with { Ttl = LongTtl };
+            var grant = (await _former.Get(Key).AcquireAsync(request).Soon()).Grant!;
+            _clock.Advance(60);
+            Assert.True(await LongLeasesOfAsync(_former) >= LongTtl - TimeSpan.FromSeconds(60));
+
+            await _former.Get(Key).ReleaseAsync(grant.LeaseId).Soon();
+            _clock.Advance(LongLeaseBound.ScanInterval);
+
+            Assert.True(_peers.Sent.Last().Report.LongLeasesFor < TimeSpan.FromSeconds(1));
+        }
+    }
+
+    [Fact]
+    public async Task LongLease_ThatChangesHands_IsReportedByItsRestorer()
+    {
+        var (_, _, left) = await HandOverAsync(ttl: LongTtl);
+        _clock.Advance(20);
+        Assert.True(await LongLeasesOfAsync(_former) >= LongTtl - TimeSpan.FromSeconds(20));
+
+        GrainOfNext().TakeOver(left);
+        await CheckAsync();
+        _clock.Advance(20);
+
+        Assert.Equal(TimeSpan.Zero, await LongLeasesOfAsync(_former));
+        Assert.True(await LongLeasesOfAsync(_next) >= LongTtl - TimeSpan.FromSeconds(40));
+    }
+
+    private static async Task<TimeSpan> LongLeasesOfAsync(ActorTable silo) =>
+        (await CoordinatorOf(silo).ReportIfRestoredAsync("run"))!.LongLeasesFor;
+
     private static RestoreCoordinator CoordinatorOf(ActorTable silo) => (RestoreCoordinator)silo.Coordinator!;
 
     private static ActorHost Host(bool isStandby) => new(isStandby);
@@ -177,10 +216,10 @@ public sealed class LeaseHandOverTests : IDisposable
     private Task CheckAsync() => CoordinatorOf(_former).HandOvers.CheckAsync(isUrgent: true).Soon();
 
     private async Task<(LockGrant Grant, LockActor Former, LeftKey Left)> HandOverAsync(
-        LockMode mode = LockMode.Exclusive, bool isStandby = false)
+        LockMode mode = LockMode.Exclusive, bool isStandby = false, TimeSpan? ttl = null)
     {
         var actor = _former.Get(Key, Host(isStandby));
-        var request = PausingCluster.Request(mode) with { Ttl = LockRequest.DefaultTtl };
+        var request = PausingCluster.Request(mode) with { Ttl = ttl ?? LockRequest.DefaultTtl };
         var reply = await actor.AcquireAsync(request).Soon();
         return (reply.Grant!, actor, (await _former.HandOverAsync(actor, default).Soon())!);
     }

@@ -1,3 +1,4 @@
+using LockActors.Contracts;
 using LockActors.TestKit;
 using static LockActors.Grains.Tests.FakeRestorePeers;
 
@@ -38,7 +39,7 @@ public sealed class LongLeaseTests
         Write(Ttl);
         for (var round = 0; round < 2; round++)
         {
-            _clock.Advance(LeaseHorizon.Rounding);
+            _clock.Advance(LongLeaseBound.Rounding);
             Assert.Empty(Write(Ttl));
             _clock.Advance(0.001);
             Assert.Equal([First, Second], Write(Ttl));
@@ -59,11 +60,71 @@ public sealed class LongLeaseTests
         Assert.Empty(Announce());
     }
 
+    [Fact]
+    public void Bound_FallsOnlyAfterAnIntervalWithoutAWrite()
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            Write(Ttl);
+            Assert.False(_horizon.LongLeases.TryLower(NoLease));
+            _clock.Advance(4.999);
+            Assert.False(_horizon.LongLeases.TryLower(NoLease));
+            _clock.Advance(0.002);
+            Assert.True(_horizon.LongLeases.TryLower(NoLease));
+            _clock.Advance(LongLeaseBound.ScanInterval);
+        }
+    }
+
+    [Fact]
+    public void Bound_WhenALeaseIsWrittenDuringTheScan_CoversThatLease()
+    {
+        WriteAndAwaitScan(5 * Ttl);
+
+        Assert.True(_horizon.LongLeases.TryLower(() =>
+        {
+            Assert.Empty(Write(Ttl));
+            return NoLease();
+        }));
+
+        Assert.Equal(Drift.GrantorDeadline(_clock.Now, Ttl), _horizon.LongLeases.Current.Until);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Report_ThatArrivesLate_ReplacesNoNewerOne(bool isNewerLonger)
+    {
+        WriteAndAwaitScan(Ttl);
+        List<LeaseReport> reports = [_horizon.CreateReport(First)];
+        _horizon.LongLeases.TryLower(NoLease);
+        reports.Add(_horizon.CreateReport(First));
+        if (isNewerLonger)
+        {
+            Write(Ttl);
+            reports.Add(_horizon.CreateReport(First));
+        }
+
+        var other = new LeaseHorizon(LockLimits.Default.MaxTtl, _clock);
+        reports.ForEach(other.Add);
+        other.Add(reports[^2]);
+
+        Assert.Equal(_horizon.ValidUntil(_clock.Now), other.ValidUntil(_clock.Now, First));
+    }
+
+    private static TimeSpan NoLease() => TimeSpan.Zero;
+
+    private void WriteAndAwaitScan(TimeSpan ttl)
+    {
+        Write(ttl);
+        _horizon.LongLeases.TryLower(NoLease);
+        _clock.Advance(LongLeaseBound.ScanInterval);
+    }
+
     private SiloAddress[] Write(TimeSpan ttl)
     {
-        if (_horizon.OnWriting(ttl))
+        if (_horizon.LongLeases.OnWriting(ttl))
         {
-            _announcer.OnLongerLease();
+            _announcer.OnBoundChanged();
         }
 
         return Announce();

@@ -58,7 +58,7 @@ internal sealed class RestoreSimulation
 
     /// <summary>The longest TTL with its rounding and the margins of a claim and of the clocks.</summary>
     private TimeSpan LongOutage => (LongestTtl * 1.05) + ShortOutage
-        + (LongestTtl > LockRequest.DefaultTtl ? LockActors.Grains.LeaseHorizon.Rounding : default);
+        + (LongestTtl > LockRequest.DefaultTtl ? LockActors.Grains.LongLeaseBound.Rounding : default);
 
     /// <returns>What went wrong first, or null.</returns>
     public async Task<string?> RunAsync()
