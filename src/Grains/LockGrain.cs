@@ -75,10 +75,10 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
     {
         if (_left is not null)
         {
-            if (Silo.Table.Find(Key) is { } stale)
+            if (Silo.Table.Find(Key) is { } previous)
             {
-                // This actor is stale, because another silo has served the key since.
-                await Silo.Table.LeaveAsync(stale, cancellationToken);
+                // As a standby, this actor may have granted a later lease than the one that has migrated.
+                await Silo.Table.HandOverAsync(previous, cancellationToken);
             }
 
             Silo.Table.Get(Key, this).TakeOver(_left);

@@ -6,6 +6,7 @@ using LockActors.Redis;
 using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
+using Orleans.Core.Internal;
 using static LockActors.Grains.Tests.PausingCluster;
 
 namespace LockActors.Grains.Tests;
@@ -130,6 +131,32 @@ public sealed class DataLossClusterTests : IAsyncLifetime
         await Poll.UntilAsync(async () => await Redis.AskAsync($"EXISTS lock:{key}") == "1", "the lease", Patience);
         await UntilGrantedAsync();
         await AssertHeldAsync(grant.LeaseId, key);
+    }
+
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public async Task Loss_AfterAnOutdatedGrainHasMigratedOntoALaterLease_CostsNoLock(LockMode mode)
+    {
+        // The grain can then migrate only to the second silo.
+        Cluster.Web = 2;
+        await Cluster.StartAsync();
+        var first = await Cluster.TakeOnAsync(0, Key);
+        var standby = Cluster.TableOf(1).Get(Key);
+        await standby.ReleaseAsync(first);
+        var later = (await standby.AcquireAsync(Request(mode))).Grant!;
+
+        await Cluster.Client.GetGrain<ILockGrain>(Key).Cast<IGrainManagementExtension>().DeactivateOnIdle();
+        await Poll.UntilAsync(
+            () => standby.IsOver && Cluster.TableOf(1).Find(Key) is { AwaitsMigratedLease: false } next
+                && next.IsInUse() && Cluster.TableOf(0).FormerOwners.IsEmpty,
+            "the migration",
+            Patience);
+        await Redis.AskAsync("FLUSHALL");
+
+        await Poll.UntilAsync(async () => await Redis.AskAsync($"EXISTS lock:{Key}") == "1", "the lease", Patience);
+        await UntilGrantedAsync();
+        await AssertHeldAsync(later.LeaseId);
     }
 
     [RedisFact]

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 
 namespace LockActors.Simulation.Restoring;
 
@@ -47,8 +48,19 @@ internal sealed class ModelDirectory(RestoreSimulation run)
         {
             await run.DelayAsync(run.Simulator.Between(0, 0.5));
             var to = OwnerOf(key);
-            to.Node.Run(() => to.GrainOf(key).TakeOver(left));
+            to.Node.Run(() => run.Watch(ActivateAsync(to, key, left)));
         }
+    }
+
+    /// <summary>Replaces the actor of a standby, as <c>LockGrain.OnActivateAsync</c> does.</summary>
+    private static async Task ActivateAsync(RestoringSilo silo, LockKey key, LeftKey left)
+    {
+        if (silo.Table.Find(key) is { Activation.IsStandby: true } previous)
+        {
+            await silo.Table.HandOverAsync(previous, CancellationToken.None);
+        }
+
+        silo.GrainOf(key).TakeOver(left);
     }
 
     private RestoringSilo OwnerOf(LockKey key)

@@ -9,6 +9,10 @@ internal sealed class RestoreSimulation
 {
     public const int FirstSeed = 400_000_001;
 
+    /// <summary>From this seed on, the grains of a silo migrate as soon as its pause or its cut from Redis has ended.
+    /// </summary>
+    public const int FirstSeedWithOutdatedMigrations = 401_000_001;
+
     public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
     public static readonly TimeSpan StoreLatency = TimeSpan.FromMilliseconds(2);
 
@@ -18,11 +22,13 @@ internal sealed class RestoreSimulation
     /// <summary>The grace period, the polls that begin and end it, and the retries of an acquire.</summary>
     private static readonly TimeSpan ShortOutage = GracePeriod + TimeSpan.FromSeconds(2);
 
+    private readonly bool _migratesAfterSilence;
     private int _probes;
 
     public RestoreSimulation(int seed, bool hasTrail)
     {
         Simulator = new(seed);
+        _migratesAfterSilence = seed >= FirstSeedWithOutdatedMigrations;
         SharedRandom.Seed(new(seed));
         TrueTime = new(Simulator, Simulator.NewClock(0, TimeSpan.Zero), "true time");
         Trail = hasTrail ? new(Simulator, mostLines: int.MaxValue) : null;
@@ -182,6 +188,11 @@ internal sealed class RestoreSimulation
             case SiloFault.Shutdown or SiloFault.LongShutdown:
                 await ShutDownAsync(victim, fault == SiloFault.LongShutdown ? length : default);
                 break;
+        }
+
+        if (_migratesAfterSilence && fault is SiloFault.Pause or SiloFault.CutFromRedis)
+        {
+            victim.Node.Run(() => Watch(Grains.MigrateFromAsync(victim, arrives: 1)));
         }
     }
 
