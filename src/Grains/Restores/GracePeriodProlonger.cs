@@ -73,7 +73,6 @@ internal sealed class GracePeriodProlonger(
 
     private async Task RunAsync(DataLoss loss, GraceProlongation prolongation)
     {
-        using var timer = new PeriodicTimer(Interval, time);
         var isSettled = false;
         var firstToken = new FencingToken(time.UnixMicroseconds() - (long)loss.Age.TotalMicroseconds);
         var sharesKeys = false;
@@ -97,7 +96,7 @@ internal sealed class GracePeriodProlonger(
                     Announce(loss, reason, announced.Until);
                 }
 
-                await timer.WaitForNextTickAsync().ConfigureAwait(false);
+                await Task.Delay(Interval, time).ConfigureAwait(false);
             }
         }
         finally
