@@ -62,6 +62,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("400000184")]
     [InlineData("400000781")]
     [InlineData("400001039")]
+    [InlineData("400100849")]
     [InlineData("401000001-401000040")]
     [InlineData("401000359")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>

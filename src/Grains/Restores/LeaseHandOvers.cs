@@ -37,11 +37,17 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
         _open[former] = new(former, lease, message) { DueAt = time.Monotonic() + FirstPause };
     }
 
-    /// <summary>Stops restoring a lease that its next owner has claimed.</summary>
-    public void Dismiss(LockActor former)
+    /// <summary>Stops restoring a lease that its grain has confirmed, unless the store may have lost data meanwhile. An
+    /// empty store also accepts the grain's outdated memory, which lacks the holders that its standby has admitted.
+    /// </summary>
+    /// <param name="settledLosses"><see cref="IRestoreCoordinator.SettledLosses"/> before the grain was asked.</param>
+    public async Task OnConfirmedAsync(LockActor former, int settledLosses)
     {
-        _open.TryRemove(former, out _);
-        table.FormerOwners.Remove(former);
+        if (!await table.Coordinator!.MayBeRestoredAsync(former.Key, settledLosses).ConfigureAwait(false)
+            && table.HasRestoredLeases)
+        {
+            Dismiss(former);
+        }
     }
 
     /// <summary>Checks the leases that are due.</summary>
@@ -98,13 +104,23 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
         foreach (var batch in due.Where(IsOpen).Chunk(LeasesInOneCall))
         {
             var leases = Array.ConvertAll(batch, static one => one.Message);
+            var settledLosses = table.Coordinator!.SettledLosses;
             var claimed = await (silo.Equals(peers.Self) ? ClaimAsync(leases) : peers.ClaimAsync(silo, leases))
                 .ConfigureAwait(false);
-            foreach (var one in batch.Where((_, at) => claimed[at]))
-            {
-                Dismiss(one.Former);
-            }
+            await Task.WhenAll(batch.Where((_, at) => claimed[at]).Select(one => OnClaimedAsync(one, settledLosses)))
+                .ConfigureAwait(false);
         }
+    }
+
+    private Task OnClaimedAsync(HandOver one, int settledLosses)
+    {
+        if (one.Message.ConfirmedHolder is not null)
+        {
+            return OnConfirmedAsync(one.Former, settledLosses);
+        }
+
+        Dismiss(one.Former);
+        return Task.CompletedTask;
     }
 
     /// <summary>A missing lease has ended if the store still has its fencing counter. Otherwise it was lost.</summary>
@@ -117,6 +133,12 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
         {
             Dismiss(one.Former);
         }
+    }
+
+    private void Dismiss(LockActor former)
+    {
+        _open.TryRemove(former, out _);
+        table.FormerOwners.Remove(former);
     }
 
     private bool IsOpen(HandOver one) => _open.ContainsKey(one.Former);

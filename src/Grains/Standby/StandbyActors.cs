@@ -149,10 +149,11 @@ internal sealed class StandbyActors(
     {
         // The grain has been placed, and a call filter may expect only strings in the context.
         RequestContext.Remove(IPlacementDirector.PlacementHintKey);
+        var settledLosses = silo.Restores?.SettledLosses ?? 0;
         var result = await ConfirmEncoding.SendAsync(grain, holder, hold: default, silo.Features).ConfigureAwait(false);
-        if (result is { Outcome: RenewOutcome.Renewed })
+        if (result is { Outcome: RenewOutcome.Renewed } && silo.Restores is { } restores)
         {
-            silo.Restores?.HandOvers.Dismiss(former);
+            await restores.HandOvers.OnConfirmedAsync(former, settledLosses).ConfigureAwait(false);
         }
     }
 

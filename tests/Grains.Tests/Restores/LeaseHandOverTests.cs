@@ -15,6 +15,7 @@ public sealed class LeaseHandOverTests : IDisposable
 
     private readonly SimClock _clock = new();
     private readonly FakeRestorePeers _peers = new();
+    private readonly NoDataLoss _detector = new();
     private readonly SharedLeaseStore _store;
     private readonly List<IDisposable> _owned = [];
     private readonly ActorTable _former;
@@ -72,6 +73,22 @@ public sealed class LeaseHandOverTests : IDisposable
 
         Assert.True(_former.FormerOwners.IsEmpty);
         Assert.True(grain.Restores(grant.Token));
+    }
+
+    /// <summary>An empty store accepts the write of a grain whose memory lacks the standby's holders.</summary>
+    [Fact]
+    public async Task Claim_WhileTheStoreMayHaveLostData_DoesNotCount()
+    {
+        await HandOverAsync(LockMode.Shared, isStandby: true);
+        GrainOfNext();
+        _detector.Answers = false;
+
+        await CheckAsync();
+        Assert.False(_former.FormerOwners.IsEmpty);
+
+        _detector.Answers = true;
+        await CheckAsync();
+        Assert.True(_former.FormerOwners.IsEmpty);
     }
 
     [Fact]
@@ -231,7 +248,7 @@ public sealed class LeaseHandOverTests : IDisposable
             Service = 1,
             RecordsHolders = true,
         };
-        var coordinator = new RestoreCoordinator(table, new NoDataLoss(), peers, default, NullLogger.Instance, _clock);
+        var coordinator = new RestoreCoordinator(table, _detector, peers, default, NullLogger.Instance, _clock);
         table.Coordinator = coordinator;
         _owned.AddRange(coordinator, table);
         return table;
@@ -256,7 +273,9 @@ public sealed class LeaseHandOverTests : IDisposable
             remove { }
         }
 
-        public ValueTask<bool> ProbeAsync(LockKey key) => new(true);
+        public bool Answers { get; set; } = true;
+
+        public ValueTask<bool> ProbeAsync(LockKey key) => new(Answers);
 
         public ValueTask<bool> ReachesAsync(string serverId) => new(true);
     }
