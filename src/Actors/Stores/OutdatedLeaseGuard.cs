@@ -6,9 +6,9 @@ namespace LockActors.Actors;
 /// ended that lease and granted a later one, which the data loss has hidden. The current holders are still served.
 /// </summary>
 /// <remarks>The lease admits no holder until the other silos have restored theirs, which replace it if they are later.
-/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, or by another
-/// silo, stays closed until a holder renews it. A new holder would otherwise get a token below that of the later lease.
-/// </remarks>
+/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, from migration
+/// state, or by another silo stays closed until a holder renews it. A new holder would otherwise get a token below that
+/// of the later lease.</remarks>
 internal struct OutdatedLeaseGuard
 {
     private static readonly StoreReply Refusal = StoreReply.Unanswered(
@@ -26,11 +26,12 @@ internal struct OutdatedLeaseGuard
     {
         var coordinator = table.Coordinator!;
         var mayMeetLaterLease = coordinator.IsExtending || coordinator.EndedExtensions != _extensionsAtCall;
+        var followsLoss = mayMeetLaterLease || write.IsRestore;
         if (write.ServesRenewal && !mayMeetLaterLease)
         {
             _unproven = default;
         }
-        else if (((mayMeetLaterLease || write.IsRestore) && table.MayHaveMissedCallsSince(write.LastWrittenAt))
+        else if ((followsLoss && (write.IsClaim || table.MayHaveMissedCallsSince(write.LastWrittenAt)))
             || (write.IsClaim && coordinator.PredatesRecentLoss(write.Token)))
         {
             _unproven = write.Token;

@@ -88,6 +88,24 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
     }
 
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task Lease_ThatWasRestoredFromMigrationState_AdmitsNoHolderUntilItIsRenewed(LockMode mode)
+    {
+        var held = (await TryAsync(mode)).Grant!;
+        var left = await _table.LeaveAsync(Actor, default).Soon();
+        _store.Forget(Key);
+        _coordinator.IsExtending = true;
+        Actor.TakeOver(left!);
+        await Actor.LoadAsync().Soon();
+        _coordinator.IsExtending = false;
+
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(mode)).Outcome);
+
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+    }
+
     [Fact]
     public async Task Write_DuringWhichAnExtensionBeginsAndEnds_AdmitsNoHolder()
     {
