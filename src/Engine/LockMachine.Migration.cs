@@ -248,9 +248,7 @@ public sealed partial class LockMachine
             }
             else if (found is { Journal: not null } && !_lease.IsStoredAs(found.Lease))
             {
-                // The store has gone back to before this activation's claim, which is repeated.
-                _lease.Former = found.Lease;
-                _renewals.RewriteLease();
+                RepeatClaim(found);
             }
             else if (refused is not (StoreCallPurpose.None or StoreCallPurpose.Remove))
             {
@@ -261,6 +259,19 @@ public sealed partial class LockMachine
         else if (refused == StoreCallPurpose.Renew)
         {
             OnLeaseGone(new(StoreRefusalKind.Absent, Fence: fence));
+        }
+    }
+
+    /// <summary>Claims a shared lease again, because the store has gone back to before this activation's claim.
+    /// </summary>
+    private void RepeatClaim(RestoredLease found)
+    {
+        _lease.Former = found.Lease;
+        _renewals.RewriteLease();
+        if (_lease.MayBeLost && !found.MayHaveEnded)
+        {
+            // Another activation has restored the lease, and may renew its holders until the claim arrives.
+            _holders.ExpectUnknown(_lease, _lease.Deadline);
         }
     }
 
@@ -376,9 +387,9 @@ public sealed partial class LockMachine
             if (mayBeLostUntil > Now && _holders.AreSeveral)
             {
                 // Another activation may have restored the lease from memory that lacks the holders known here.
-                _lease.HasLoadedHolders = false;
+                _lease.OnRestoredElsewhere(Earlier(mayBeLostUntil - Now, _limits.MaxTtl), Now);
                 _holders.ExpectUnknown(_lease, _lease.Deadline);
-                _renewals.Add(new(default, Earlier(mayBeLostUntil - Now, _limits.MaxTtl)));
+                _renewals.RewriteLease();
             }
 
             // A minority of a quorum may have accepted the last claim.

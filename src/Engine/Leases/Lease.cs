@@ -252,6 +252,18 @@ internal struct Lease
         LimitTo(ttl, now.Monotonic);
     }
 
+    /// <summary>Makes this activation the restorer of a shared lease that it has just loaded, and that may lack the
+    /// holders which it knew. No holder is served from the added time before a claim has written it.</summary>
+    /// <param name="left">How much longer those holders may rely on the lease.</param>
+    public void OnRestoredElsewhere(TimeSpan left, TimeSpan now)
+    {
+        Origin = LeaseOrigin.Migrated;
+        MayBeLost = true;
+        HasLoadedHolders = false;
+        Ttl = Later(Ttl, now + left - CountedFrom);
+        Deadline = Later(Deadline, now + left);
+    }
+
     /// <summary>Stops relying on more than a TTL from now, because a change in flight may set it.</summary>
     public void LimitTo(TimeSpan ttl, TimeSpan now) => Ttl = Earlier(Ttl, now + ttl - CountedFrom);
 

@@ -117,6 +117,59 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    public void Holder_ThatOutlastsTheRestoredLease_IsProtectedUntilItsOwnEnd(LockMode mode, bool claimFails)
+    {
+        Hold(Grain, Request(1, mode));
+        Pass(20);
+        Hold(Standby, Request(2, mode));
+        Key.GoBackTo(new());
+        RaiseJournalVersion(Grain);
+
+        Standby.Reclaim();
+        Standby.AnswerFrom(Key.Store);
+        Standby.AnswerFrom(Key.Store);
+        Key.Run(Standby, rig => claimFails ? rig.Failed() : rig.AnswerFrom(Key.Store));
+        Assert.Equal(claimFails, Standby.Machine.MayHaveLostLease);
+        Pass(1);
+        Key.Run(Standby, static rig => rig.Reclaim());
+        Pass(28);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Renewal_BetweenTwoRestores_StaysProtected(LockMode mode)
+    {
+        var longer = Hold(Grain, Request(1, mode) with { Ttl = TimeSpan.FromSeconds(60) });
+        var renewed = Hold(Grain, Request(2, mode));
+        Renew(Standby, renewed);
+        RaiseJournalVersion(Standby);
+        Pass(20);
+        Key.GoBackTo(new());
+        Renew(Grain, renewed);
+
+        Key.Run(Standby, static rig => rig.Reclaim());
+        Release(Standby, longer, 1);
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    private void RaiseJournalVersion(Rig at)
+    {
+        for (var write = 0; write < 5; write++)
+        {
+            Key.Run(at, static rig => rig.Reclaim());
+        }
+    }
+
     private void LoseDataAndRestoreAtStandby()
     {
         Key.GoBackTo(new());
