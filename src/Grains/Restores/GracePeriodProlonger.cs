@@ -13,6 +13,9 @@ internal sealed class GracePeriodProlonger(
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>An end that moves by less is not logged again.</summary>
+    private static readonly TimeSpan LoggedPrecision = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<DataLoss, StoreFinding?> _running = new();
     private volatile LastLoss? _lastLoss;
     private volatile bool _isDisposed;
@@ -76,7 +79,7 @@ internal sealed class GracePeriodProlonger(
         var isSettled = false;
         var firstToken = new FencingToken(time.UnixMicroseconds() - (long)loss.Age.TotalMicroseconds);
         var sharesKeys = false;
-        string? reason = null;
+        (string Reason, TimeSpan Until)? logged = null;
         try
         {
             // The handler of a loss must not block.
@@ -90,10 +93,11 @@ internal sealed class GracePeriodProlonger(
                     Interlocked.Increment(ref _settledLosses);
                 }
 
-                if (prolongation.Announced is { } announced && announced.Reason != reason)
+                if (prolongation.Announced is { } announced
+                    && (announced.Reason != logged?.Reason || announced.Until > logged?.Until + LoggedPrecision))
                 {
-                    reason = announced.Reason;
-                    Announce(loss, reason, announced.Until);
+                    logged = announced;
+                    Announce(loss, announced.Reason, announced.Until);
                 }
 
                 await Task.Delay(Interval, time).ConfigureAwait(false);
@@ -117,7 +121,7 @@ internal sealed class GracePeriodProlonger(
             prolongation.Dispose();
         }
 
-        if (reason is not null && !loss.IsSuperseded && !_isDisposed)
+        if (logged is not null && !loss.IsSuperseded && !_isDisposed)
         {
             log.GracePeriodProlongedNoMore();
         }
