@@ -305,7 +305,7 @@ public sealed partial class LockActor
         if (_isOver && KeepsRestoring)
         {
             KeepsRestoring = false;
-            _table.Coordinator?.OnActorFailed();
+            _table.Coordinator?.OnRestorerLost();
             _table.Monitor.RecordFault(Key, error);
         }
 

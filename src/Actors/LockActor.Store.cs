@@ -108,10 +108,9 @@ public sealed partial class LockActor
         var coordinator = _table.Coordinator;
         var settledLosses = coordinator?.SettledLosses ?? 0;
         var state = await _table.Store.LoadAsync(Key).ConfigureAwait(false);
-        if (coordinator is not null && state.IsKnown && LacksLeaseOfCaller(state)
-            && await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false))
+        if (coordinator is not null && state.IsKnown
+            && await MayPrecedeRestoreAsync(state.Leases, coordinator, settledLosses).ConfigureAwait(false))
         {
-            // The caller must not be told that it has lost a lease which is about to come back.
             state = StoredState.Unanswered("the lease store may have lost data, which not every silo has restored yet");
         }
 
@@ -119,15 +118,36 @@ public sealed partial class LockActor
         return state.IsKnown ? StoreReply.Done : StoreReply.Unanswered(state.Cause);
     }
 
-    private bool LacksLeaseOfCaller(in StoredState state)
+    /// <summary>Whether a load may lack a lease or holders that are about to be restored. A caller must then not be
+    /// told that it has lost its lease, and this actor must not forget the holders that only it knows.</summary>
+    private async ValueTask<bool> MayPrecedeRestoreAsync(
+        RestoredLease[] loaded, IRestoreCoordinator coordinator, int settledLosses)
     {
-        lock (_turn)
+        if (Read(machine => machine.LacksLeaseOfCaller(loaded)))
         {
-            return _machine.LacksLeaseOfCaller(state.Leases);
+            return await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false);
         }
+
+        return Read(machine => machine.IsContradictedBy(loaded))
+            && await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false)
+            && !_table.HasRestoredLeases;
     }
 
     private Decision ApplyReply_NeedsTurn(StoreReply reply, Moment now)
+    {
+        var isRestoringFreeKey = _activation is { IsStandby: true } && _machine.MayHaveLostLease
+            && (_loaded?.Value.Leases is [] || reply.Refusal.Kind == StoreRefusalKind.Absent);
+        var decision = PassToMachine_NeedsTurn(reply, now);
+        if (isRestoringFreeKey && _machine.HasHoldersOfLostLease)
+        {
+            // The grain may have restored the lease from outdated memory, and ended it without knowing these holders.
+            _table.Coordinator?.OnRestorerLost();
+        }
+
+        return decision;
+    }
+
+    private Decision PassToMachine_NeedsTurn(StoreReply reply, Moment now)
     {
         _hasStoreFailed |= reply.Outcome == StoreOutcome.Failed;
         _table.HasStoreFailed = reply.Outcome == StoreOutcome.Failed;

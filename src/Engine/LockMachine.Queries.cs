@@ -69,6 +69,9 @@ public sealed partial class LockMachine
     internal bool MayHaveLostLease => _lease is { IsHeld: true, MayBeLost: true }
         || (_loader.Migration is { MayBeLost: true } && UnloadedLeaseUntil > Now);
 
+    /// <summary>Whether holders may rely on a lease that the store has lost, and that was not restored.</summary>
+    internal bool HasHoldersOfLostLease => _pause.IsForLoss(Now);
+
     /// <summary>When a migrated lease expires that has not been loaded yet, or long ago if there is none.</summary>
     internal TimeSpan UnloadedLeaseUntil => _loader.Migration?.LeaseUntil ?? LongAgo;
 
@@ -90,10 +93,10 @@ public sealed partial class LockMachine
     /// loaded ones.</summary>
     internal bool LacksLeaseOfCaller(RestoredLease[] loaded)
     {
-        foreach (var load in _loader.Migration is null ? _loader.Requests.Asked : [])
+        foreach (var load in _loader.Requests.Asked)
         {
             if (!load.Holder.IsNone && _holders.Find(load.Holder) is null
-                && !Array.Exists(loaded, load.IncludesHolder))
+                && _loader.Migration?.Lists(load.Holder) != true && !Array.Exists(loaded, load.ListsHolder))
             {
                 return true;
             }
@@ -101,6 +104,13 @@ public sealed partial class LockMachine
 
         return false;
     }
+
+    /// <summary>Whether the loaded leases differ from the one that was written here, and no data loss is known that
+    /// explains it.</summary>
+    internal bool IsContradictedBy(RestoredLease[] loaded) =>
+        _lease is { IsHeld: true, MayBeLost: false, Origin: not LeaseOrigin.Recovered }
+        && !Array.Exists(loaded, found =>
+            _lease.IsStoredAs(found.Lease) && (Scope is null || found.TokenBlock == _lease.Epoch));
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);

@@ -65,6 +65,9 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("400100849")]
     [InlineData("401000001-401000040")]
     [InlineData("401000359")]
+    [InlineData("402000001-402000040")]
+    [InlineData("402001809")]
+    [InlineData("402004852")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -337,7 +337,7 @@ internal sealed class ActorTable : IDisposable
     public void Replace(LockActor broken)
     {
         _fence.Raise(broken.Floor);
-        Coordinator?.OnActorFailed();
+        Coordinator?.OnRestorerLost();
         var fresh = new LockActor(broken.Key, this) { Activation = broken.Activation };
 
         // Without a durable store, the new actor cannot know whether a lease is still valid, so it waits.

@@ -27,10 +27,11 @@ internal interface IRestoreCoordinator
     /// <param name="left">The state of the actor. It has a lease.</param>
     void OnHandedOver(LockActor former, LeftKey left);
 
-    /// <summary>Reports that an actor has failed, so that its lease may have no restorer.</summary>
-    void OnActorFailed();
+    /// <summary>Reports that a lease may have no restorer, because its actor has failed or could not restore it.
+    /// </summary>
+    void OnRestorerLost();
 
-    /// <summary>Whether another silo may have restored a lease of a key since a load has missed it, or still may.
+    /// <summary>Whether any silo may have restored a lease of a key since a load has missed it, or still may.
     /// </summary>
     /// <param name="settledLosses">The value of <see cref="SettledLosses"/> before that load.</param>
     ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses);

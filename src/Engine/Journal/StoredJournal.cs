@@ -17,6 +17,11 @@ internal sealed record StoredJournal(string Text, JournalCommit Commit)
         return new(JournalFormat.Write([], [], unknown), unknown);
     }
 
+    /// <summary>Whether the journal of a shared lease claims to list all holders, and never mentions this one.
+    /// </summary>
+    public bool Omits(LeaseId holder) =>
+        Commit.UnknownFor <= TimeSpan.Zero && !Text.Contains($"{holder.ToBits():N}", StringComparison.Ordinal);
+
     /// <summary>Hides the text, which contains lease ids.</summary>
     public override string ToString() => $"journal version {Commit.Version}";
 }

@@ -58,10 +58,11 @@ internal struct GrantPause()
         Extend(_lost.Count > 0 ? until : default);
     }
 
+    public readonly bool IsForLoss(TimeSpan now) => BarredUntil > now && _lost is [_, ..];
+
     /// <summary>Whether a stored lease is older than the one that was lost. It has ended, and a standby has restored it
     /// from outdated memory.</summary>
-    public readonly bool PrecedesLoss(FencingToken token, TimeSpan now) =>
-        BarredUntil > now && _lost is [var holder, ..] && holder.Token > token;
+    public readonly bool PrecedesLoss(FencingToken token, TimeSpan now) => IsForLoss(now) && _lost![0].Token > token;
 
     /// <summary>Ends the pause when the last holder of the lost lease has released it. Within a scope, the request id
     /// identifies the hold.</summary>

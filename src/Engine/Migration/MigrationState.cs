@@ -31,6 +31,10 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether the store has reported possible data loss since the state arrived.</summary>
     public bool MayBeLost { get; set; }
 
+    /// <summary>Whether the exported state has a holder.</summary>
+    public bool Lists(LeaseId holder) =>
+        Left.Lease?.Lease == holder || Left.Readers.Any(reader => reader.Lease == holder);
+
     /// <summary>Whether the store may have a lease that was written for a waiter, without an answer. Only a load finds
     /// it, so one is needed even if that waiter has given up since.</summary>
     public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);

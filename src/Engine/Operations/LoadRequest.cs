@@ -39,6 +39,10 @@ internal sealed class LoadRequest
         && (!lease.IsOfGroup || lease.Service == service)
         && (IsAboutRequest || IncludesHolder(found)));
 
+    /// <summary>Whether a stored lease includes <see cref="Holder"/>, also according to its journal.</summary>
+    public bool ListsHolder(RestoredLease found) =>
+        IncludesHolder(found) && !(found.Lease.IsOfGroup && found.Journal?.Omits(Holder) == true);
+
     /// <summary>Whether a stored lease is that of <see cref="Holder"/>, or the shared lease that it has joined.
     /// </summary>
     public bool IncludesHolder(RestoredLease found) =>

@@ -43,8 +43,7 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
     /// <param name="settledLosses"><see cref="IRestoreCoordinator.SettledLosses"/> before the grain was asked.</param>
     public async Task OnConfirmedAsync(LockActor former, int settledLosses)
     {
-        if (!await table.Coordinator!.MayBeRestoredAsync(former.Key, settledLosses).ConfigureAwait(false)
-            && table.HasRestoredLeases)
+        if (!await table.Coordinator!.MayBeRestoredAsync(former.Key, settledLosses).ConfigureAwait(false))
         {
             Dismiss(former);
         }

@@ -97,10 +97,10 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
 
     public void OnHandedOver(LockActor former, LeftKey left) => HandOvers.Add(former, left);
 
-    public void OnActorFailed() => _horizon.OnOwnerLost(_time.Monotonic());
+    public void OnRestorerLost() => _horizon.OnOwnerLost(_time.Monotonic());
 
-    public ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) =>
-        _prolonger.MayBeRestoredAsync(key, settledLosses);
+    public async ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) =>
+        await _prolonger.MayBeRestoredAsync(key, settledLosses).ConfigureAwait(false) || !_table.HasRestoredLeases;
 
     /// <inheritdoc cref="ISiloRestoreGrain.TakeReportAsync"/>
     public void TakeReport(LeaseReport report) => _horizon.Add(report);

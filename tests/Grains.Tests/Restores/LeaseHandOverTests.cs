@@ -15,7 +15,7 @@ public sealed class LeaseHandOverTests : IDisposable
 
     private readonly SimClock _clock = new();
     private readonly FakeRestorePeers _peers = new();
-    private readonly NoDataLoss _detector = new();
+    private readonly FakeDataLossDetector _detector = new();
     private readonly SharedLeaseStore _store;
     private readonly List<IDisposable> _owned = [];
     private readonly ActorTable _former;
@@ -81,12 +81,12 @@ public sealed class LeaseHandOverTests : IDisposable
     {
         await HandOverAsync(LockMode.Shared, isStandby: true);
         GrainOfNext();
-        _detector.Answers = false;
+        _detector.AnswersProbes = false;
 
         await CheckAsync();
         Assert.False(_former.FormerOwners.IsEmpty);
 
-        _detector.Answers = true;
+        _detector.AnswersProbes = true;
         await CheckAsync();
         Assert.True(_former.FormerOwners.IsEmpty);
     }
@@ -221,6 +221,39 @@ public sealed class LeaseHandOverTests : IDisposable
         Assert.True(await LongLeasesOfAsync(_next) >= LongTtl - TimeSpan.FromSeconds(40));
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Lease_ThatAnOutdatedGrainHasRestoredAndRemoved_CountsAsUnclaimed(LockMode mode)
+    {
+        var (ofGrain, _) = await RestoreWithoutHolderOfStandbyAsync(mode);
+        await GrainOfNext().ReleaseAsync(ofGrain).Soon();
+
+        _former.Get(Key).Reclaim();
+
+        var report = await CoordinatorOf(_former).ReportIfRestoredAsync("run");
+        Assert.True(report!.UnclaimedFor > LockRequest.DefaultTtl);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Holder_ThatAnOutdatedRestoreLacks_IsNotReportedAsLost(LockMode mode)
+    {
+        var (_, ofStandby) = await RestoreWithoutHolderOfStandbyAsync(mode);
+        _detector.AnswersProbes = false;
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync());
+
+        _detector.AnswersProbes = true;
+        _former.Get(Key).Reclaim();
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync());
+        Assert.Equal(TimeSpan.Zero, (await CoordinatorOf(_former).ReportIfRestoredAsync("run"))!.UnclaimedFor);
+
+        async Task<RenewOutcome> RenewAsync() =>
+            (await GrainOfNext().RenewAsync(ofStandby, LockRequest.DefaultTtl).Soon()).Outcome;
+    }
+
     private static async Task<TimeSpan> LongLeasesOfAsync(ActorTable silo) =>
         (await CoordinatorOf(silo).ReportIfRestoredAsync("run"))!.LongLeasesFor;
 
@@ -239,6 +272,25 @@ public sealed class LeaseHandOverTests : IDisposable
         var request = PausingCluster.Request(mode) with { Ttl = ttl ?? LockRequest.DefaultTtl };
         var reply = await actor.AcquireAsync(request).Soon();
         return (reply.Grant!, actor, (await _former.HandOverAsync(actor, default).Soon())!);
+    }
+
+    private async Task<(LeaseId OfGrain, LeaseId OfStandby)> RestoreWithoutHolderOfStandbyAsync(LockMode mode)
+    {
+        var ofGrain = await HoldAsync(GrainOfNext());
+        var ofStandby = await HoldAsync(_former.Get(Key, Host(isStandby: true)));
+        _store.Forget(Key);
+        GrainOfNext().Reclaim();
+        return (ofGrain, ofStandby);
+
+        async Task<LeaseId> HoldAsync(LockActor actor)
+        {
+            var request = PausingCluster.Request(mode) with
+            {
+                Ttl = LockRequest.DefaultTtl / 2,
+                Limit = mode == LockMode.Semaphore ? 2 : 0,
+            };
+            return (await actor.AcquireAsync(request).Soon()).Grant!.LeaseId;
+        }
     }
 
     private ActorTable StartSilo(IRestorePeers peers)
@@ -263,20 +315,5 @@ public sealed class LeaseHandOverTests : IDisposable
         public void OnRetired()
         {
         }
-    }
-
-    private sealed class NoDataLoss : IDetectsDataLoss
-    {
-        public event Action<DataLoss>? DataLost
-        {
-            add { }
-            remove { }
-        }
-
-        public bool Answers { get; set; } = true;
-
-        public ValueTask<bool> ProbeAsync(LockKey key) => new(Answers);
-
-        public ValueTask<bool> ReachesAsync(string serverId) => new(true);
     }
 }

@@ -156,7 +156,7 @@ public sealed class OutdatedLeaseTests : IDisposable
 
         public void OnHandedOver(LockActor former, LeftKey left) => throw new NotSupportedException();
 
-        public void OnActorFailed() => Assert.Fail("An invariant was violated.");
+        public void OnRestorerLost() => Assert.Fail("An invariant was violated.");
 
         public ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) => new(false);
     }

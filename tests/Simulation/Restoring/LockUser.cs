@@ -13,7 +13,7 @@ internal sealed class LockUser(RestoreSimulation run, LockKey key)
         while (true)
         {
             await run.DelayAsync(Simulator.Between(0.2, 3));
-            var mode = Simulator.Chance(0.3) ? LockMode.Shared : LockMode.Exclusive;
+            var mode = Simulator.Chance(run.HasRivalRestores ? 0.6 : 0.3) ? LockMode.Shared : LockMode.Exclusive;
             var ttl = Simulator.Chance(0.5) ? run.LongestTtl : Simulator.Between(15, 30);
             var request = new LockRequest { Id = RequestId.New(), Mode = mode, Ttl = ttl, Wait = TimeSpan.Zero };
             var askedAt = Simulator.Now;

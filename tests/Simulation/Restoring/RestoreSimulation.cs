@@ -13,6 +13,10 @@ internal sealed class RestoreSimulation
     /// </summary>
     public const int FirstSeedWithOutdatedMigrations = 401_000_001;
 
+    /// <summary>From this seed on, most callers read, and the data is lost just when a pause or a cut ends. With an
+    /// even seed, the grains then migrate.</summary>
+    public const int FirstSeedWithRivalRestores = 402_000_001;
+
     public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
     public static readonly TimeSpan StoreLatency = TimeSpan.FromMilliseconds(2);
 
@@ -28,7 +32,8 @@ internal sealed class RestoreSimulation
     public RestoreSimulation(int seed, bool hasTrail)
     {
         Simulator = new(seed);
-        _migratesAfterSilence = seed >= FirstSeedWithOutdatedMigrations;
+        HasRivalRestores = seed >= FirstSeedWithRivalRestores;
+        _migratesAfterSilence = HasRivalRestores ? seed % 2 == 0 : seed >= FirstSeedWithOutdatedMigrations;
         SharedRandom.Seed(new(seed));
         TrueTime = new(Simulator, Simulator.NewClock(0, TimeSpan.Zero), "true time");
         Trail = hasTrail ? new(Simulator, mostLines: int.MaxValue) : null;
@@ -56,6 +61,8 @@ internal sealed class RestoreSimulation
     public List<RestoringSilo> Silos { get; } = [];
 
     public bool HasStandbys { get; }
+
+    public bool HasRivalRestores { get; }
 
     public TimeSpan LongestTtl { get; }
 
@@ -107,7 +114,7 @@ internal sealed class RestoreSimulation
         }
 
         await RequireGrantAsync("a new cluster", ShortOutage);
-        for (var user = 0; user < 2 * Keys; user++)
+        for (var user = 0; user < (HasRivalRestores ? 3 : 2) * Keys; user++)
         {
             Watch(new LockUser(this, $"key{user % Keys}").RunAsync());
         }
@@ -116,6 +123,12 @@ internal sealed class RestoreSimulation
         for (var episode = 0; episode < Episodes; episode++)
         {
             await DelayAsync(Simulator.Between(3, 15));
+            if (HasRivalRestores)
+            {
+                await LoseDataAtEndOfSilenceAsync();
+                continue;
+            }
+
             var fault = Simulator.Random.GetItems(Enum.GetValues<SiloFault>(), 1)[0];
             var lossAfter = Simulator.Between(0, Simulator.Chance(0.6) ? 6 : 25);
             var isShort = wasQuiet && fault is SiloFault.None or SiloFault.Rebalance;
@@ -124,6 +137,13 @@ internal sealed class RestoreSimulation
         }
 
         await DelayAsync(LongestTtl);
+    }
+
+    private Task LoseDataAtEndOfSilenceAsync()
+    {
+        var fault = Simulator.Chance(0.5) ? SiloFault.Pause : SiloFault.CutFromRedis;
+        var length = Simulator.Between(1, 10);
+        return Task.WhenAll(InjectAsync(fault, length), LoseDataAsync(length + Simulator.Between(0, 1.5), LongOutage));
     }
 
     private async Task LoseDataAsync(TimeSpan after, TimeSpan longestOutage)
@@ -157,11 +177,11 @@ internal sealed class RestoreSimulation
         Checker.Report($"nothing is granted for {within.TotalSeconds:F1} s after {cause}");
     }
 
-    private async Task InjectAsync(SiloFault fault)
+    private async Task InjectAsync(SiloFault fault, TimeSpan? duration = null)
     {
         await DelayAsync(TimeSpan.FromSeconds(1));
         var victim = Simulator.Random.GetItems(Responsive.ToArray(), 1)[0];
-        var length = Simulator.Between(1, Simulator.Chance(0.7) ? 6 : 20);
+        var length = duration ?? Simulator.Between(1, Simulator.Chance(0.7) ? 6 : 20);
         Trail?.Add($"{fault} of {victim}, for {length.TotalSeconds:F1} s");
         switch (fault)
         {
