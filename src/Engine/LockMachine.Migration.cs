@@ -295,6 +295,7 @@ public sealed partial class LockMachine
         var scope = Scope!;
         var holder = _holders.Only!;
         var epoch = _lease.Epoch;
+        var promised = _lease.Left(Now);
         if (found.TokenBlock == epoch)
         {
             BackOffIfRepeated();
@@ -316,6 +317,7 @@ public sealed partial class LockMachine
         }
         else if (_lease.MayBeLost)
         {
+            _lease.RestoreFor(promised, Now);
             _renewals.RewriteLease();
         }
 
@@ -377,6 +379,7 @@ public sealed partial class LockMachine
             ? _lease.Id
             : default;
         var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
+        var wasRestorer = _lease is { IsHeld: true, Origin: not LeaseOrigin.Recovered };
         ForgetLease();
 
         // The holds of a superseded lease would get its old token. It blocks the key like the lease of another client.
@@ -390,6 +393,11 @@ public sealed partial class LockMachine
                 _lease.OnRestoredElsewhere(Earlier(mayBeLostUntil - Now, _limits.MaxTtl), Now);
                 _holders.ExpectUnknown(_lease, _lease.Deadline);
                 _renewals.RewriteLease();
+            }
+            else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })
+            {
+                // A former owner may have restored the lease, and left it to this activation since.
+                _lease.Origin = LeaseOrigin.Migrated;
             }
 
             // A minority of a quorum may have accepted the last claim.

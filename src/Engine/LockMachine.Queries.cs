@@ -40,12 +40,13 @@ public sealed partial class LockMachine
     /// only keeps what this machine has written before.</summary>
     internal bool IsGranting => _store.Purpose is StoreCallPurpose.Grant or StoreCallPurpose.Upgrade
         || (_store.Purpose == StoreCallPurpose.Renew
-            && ((_lease.IsUnclaimed && !OnlyProtectsUnknownHolders)
+            && ((_lease.IsUnclaimed && !OnlyProtectsHolders)
                 || _store.Batch is not null || _renewals.AskForGrant));
 
-    /// <summary>Whether the claim in flight serves no holder, and only records that the lease has unknown ones. Another
-    /// activation has then restored the lease without the holders that were known here.</summary>
-    private bool OnlyProtectsUnknownHolders => _holders.Unknown is not null && _renewals.AskOnlyForRewrite;
+    /// <summary>Whether the claim in flight serves no call, and only protects the holders that were known here. Another
+    /// activation has then restored the lease without them, or without their renewals.</summary>
+    private bool OnlyProtectsHolders =>
+        (_lease.MayBeLost || _holders.Unknown is not null) && _renewals.AskOnlyForRewrite;
 
     /// <summary>The extension of the held lease that is in flight, or null.</summary>
     internal LeaseExtension? ExtensionInFlight => _store.Purpose == StoreCallPurpose.Renew && _lease.IsHeld

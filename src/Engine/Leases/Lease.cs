@@ -260,6 +260,12 @@ internal struct Lease
         Origin = LeaseOrigin.Migrated;
         MayBeLost = true;
         HasLoadedHolders = false;
+        RestoreFor(left, now);
+    }
+
+    /// <summary>Makes the next write last at least this long, because the loaded lease may lack a renewal.</summary>
+    public void RestoreFor(TimeSpan left, TimeSpan now)
+    {
         Ttl = Later(Ttl, now + left - CountedFrom);
         Deadline = Later(Deadline, now + left);
     }

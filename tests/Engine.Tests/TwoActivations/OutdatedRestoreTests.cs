@@ -93,7 +93,6 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Renew(Grain, lease);
     }
 
-    /// <summary>After a data loss, a standby may make no write that counts as a grant.</summary>
     [Theory]
     [InlineData(LockMode.Shared)]
     [InlineData(LockMode.Semaphore)]
@@ -106,12 +105,7 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Renew(Key.Start(), first);
         Pass(0.1);
 
-        Standby.Reclaim();
-        while (Standby.Effect.Verb != StoreVerb.None)
-        {
-            Assert.False(Standby.Machine.IsGranting);
-            Standby.AnswerFrom(Key.Store);
-        }
+        RestoreAtStandbyWithoutGranting();
 
         Release(Grain, first, 1);
         Assert.Equal(AnswerKind.Busy, TryAsRival());
@@ -160,6 +154,52 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Pass(29);
 
         Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ExclusiveLease_ThatWasRestoredWithoutItsLastRenewal_GetsItsTimeBack(bool hasScope)
+    {
+        var lease = Hold(Grain, hasScope ? InScope(1) : Request(1));
+        Pass(20);
+        Renew(Standby, lease);
+        Key.GoBackTo(new());
+        Key.Run(Grain, static rig => rig.Reclaim());
+
+        RestoreAtStandbyWithoutGranting();
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Grain_ThatLoadsTheRestoreOfAFormerOwner_RestoresTheLeaseAfterTheNextLoss(LockMode mode)
+    {
+        var lease = Hold(Standby, Request(1, mode));
+        Renew(Grain, lease);
+        Key.GoBackTo(new());
+        Key.Run(Grain, static rig => rig.Reclaim());
+        RestoreAtStandbyWithoutGranting();
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(2)).Kind);
+
+        Key.GoBackTo(new());
+        Key.Run(Grain, static rig => rig.Reclaim());
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    /// <summary>After a data loss, a standby may make no write that counts as a grant.</summary>
+    private void RestoreAtStandbyWithoutGranting()
+    {
+        Standby.Reclaim();
+        while (Standby.Effect.Verb != StoreVerb.None)
+        {
+            Assert.False(Standby.Machine.IsGranting);
+            Standby.AnswerFrom(Key.Store);
+        }
     }
 
     private void RaiseJournalVersion(Rig at)

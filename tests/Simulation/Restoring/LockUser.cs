@@ -13,21 +13,33 @@ internal sealed class LockUser(RestoreSimulation run, LockKey key)
         while (true)
         {
             await run.DelayAsync(Simulator.Between(0.2, 3));
-            var mode = Simulator.Chance(run.HasRivalRestores ? 0.6 : 0.3) ? LockMode.Shared : LockMode.Exclusive;
-            var ttl = Simulator.Chance(0.5) ? run.LongestTtl : Simulator.Between(15, 30);
-            var request = new LockRequest { Id = RequestId.New(), Mode = mode, Ttl = ttl, Wait = TimeSpan.Zero };
+            var request = DrawRequest();
             var askedAt = Simulator.Now;
             if (await run.Grains.CallAsync(key, actor => actor.AcquireAsync(request)) is { Grant: { } grant })
             {
-                var holding = new Holding(key, mode, grant, Simulator.Now)
+                var holding = new Holding(key, request.Mode, grant, Simulator.Now)
                 {
                     ValidUntil = Drift.HolderDeadline(askedAt, grant.ValidFor),
                 };
                 run.Trail?.Add($"{key}: GRANTED {holding}");
                 run.Checker.OnGranted(holding, askedAt);
-                await HoldAsync(holding, ttl);
+                await HoldAsync(holding, request.Ttl);
             }
         }
+    }
+
+    private LockRequest DrawRequest()
+    {
+        var shares = Simulator.Chance(run.HasRivalRestores ? 0.6 : 0.3);
+        var ttl = Simulator.Chance(0.5) ? run.LongestTtl : Simulator.Between(15, 30);
+        var request = new LockRequest { Id = RequestId.New(), Ttl = ttl, Wait = TimeSpan.Zero };
+        return (shares, run.HasScopesAndPermits) switch
+        {
+            (true, true) => request with { Mode = LockMode.Semaphore, Limit = RestoreChecker.PermitLimit },
+            (true, false) => request with { Mode = LockMode.Shared },
+            (false, true) => request with { ReentrancyScope = ReentrancyScope.New() },
+            (false, false) => request,
+        };
     }
 
     private async Task HoldAsync(Holding holding, TimeSpan ttl)

@@ -49,7 +49,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
         var reply = await CallAsync(() =>
         {
             var found = Redis[key].Load(_run.Simulator.Now);
-            var isOlder = found.Lease?.Token < effect.Token && found.Fence < effect.Token;
+            var isOlder = found.Lease?.Token < effect.Token
+                && (found.Lease.Lease.IsOfSemaphore || found.Fence < effect.Token);
             if (isOlder && _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false })
             {
                 Redis[key].LoseData(withFence: true);

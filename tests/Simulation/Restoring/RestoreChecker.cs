@@ -3,6 +3,8 @@ namespace LockActors.Simulation.Restoring;
 /// <summary>The rules of a <see cref="RestoreSimulation"/>.</summary>
 internal sealed class RestoreChecker(Simulator simulator, Trail? trail)
 {
+    public const int PermitLimit = 2;
+
     private readonly List<Holding> _holdings = [];
 
     public int Grants => _holdings.Count;
@@ -27,6 +29,12 @@ internal sealed class RestoreChecker(Simulator simulator, Trail? trail)
         if (others.Find(other => other.GrantedAt < askedAt && other.Grant.Token >= granted.Grant.Token) is { } earlier)
         {
             Report($"{granted.Key} has a lower token: {granted} after {earlier}");
+        }
+
+        if (granted.Mode == LockMode.Semaphore
+            && _holdings.Count(other => other.Key == granted.Key && other.ValidUntil > simulator.Now) >= PermitLimit)
+        {
+            Report($"{granted.Key} has too many holders with {granted}");
         }
 
         _holdings.Add(granted);

@@ -17,6 +17,10 @@ internal sealed class RestoreSimulation
     /// even seed, the grains then migrate.</summary>
     public const int FirstSeedWithRivalRestores = 402_000_001;
 
+    /// <summary>From this seed on, callers take permits instead of read locks, and exclusive locks have a re-entrancy
+    /// scope.</summary>
+    public const int FirstSeedWithScopesAndPermits = 403_000_001;
+
     public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
     public static readonly TimeSpan StoreLatency = TimeSpan.FromMilliseconds(2);
 
@@ -33,6 +37,7 @@ internal sealed class RestoreSimulation
     {
         Simulator = new(seed);
         HasRivalRestores = seed >= FirstSeedWithRivalRestores;
+        HasScopesAndPermits = seed >= FirstSeedWithScopesAndPermits;
         _migratesAfterSilence = HasRivalRestores ? seed % 2 == 0 : seed >= FirstSeedWithOutdatedMigrations;
         SharedRandom.Seed(new(seed));
         TrueTime = new(Simulator, Simulator.NewClock(0, TimeSpan.Zero), "true time");
@@ -63,6 +68,8 @@ internal sealed class RestoreSimulation
     public bool HasStandbys { get; }
 
     public bool HasRivalRestores { get; }
+
+    public bool HasScopesAndPermits { get; }
 
     public TimeSpan LongestTtl { get; }
 
