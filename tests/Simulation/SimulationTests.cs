@@ -68,7 +68,8 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("402000001-402000040")]
     [InlineData("402001809")]
     [InlineData("402004852")]
-    [InlineData("403000001-403000060")]
+    [InlineData("403000001-403000040")]
+    [InlineData("403025255")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -37,11 +37,10 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
         _open[former] = new(former, lease, message) { DueAt = time.Monotonic() + FirstPause };
     }
 
-    /// <summary>Stops restoring a lease that its grain has confirmed, unless the store may have lost data meanwhile. An
-    /// empty store also accepts the grain's outdated memory, which lacks the holders that its standby has admitted.
-    /// </summary>
-    /// <param name="settledLosses"><see cref="IRestoreCoordinator.SettledLosses"/> before the grain was asked.</param>
-    public async Task OnConfirmedAsync(LockActor former, int settledLosses)
+    /// <summary>Stops restoring a lease that seems to be claimed or to have ended, unless the store may have lost data
+    /// meanwhile. An empty store accepts a grain's outdated memory, whose write can look like either.</summary>
+    /// <param name="settledLosses"><see cref="IRestoreCoordinator.SettledLosses"/> before the claim or load.</param>
+    public async Task DismissUnlessDataWasLostAsync(LockActor former, int settledLosses)
     {
         if (!await table.Coordinator!.MayBeRestoredAsync(former.Key, settledLosses).ConfigureAwait(false))
         {
@@ -115,7 +114,7 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
     {
         if (one.Message.ConfirmedHolder is not null)
         {
-            return OnConfirmedAsync(one.Former, settledLosses);
+            return DismissUnlessDataWasLostAsync(one.Former, settledLosses);
         }
 
         Dismiss(one.Former);
@@ -125,12 +124,13 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
     /// <summary>A missing lease has ended if the store still has its fencing counter. Otherwise it was lost.</summary>
     private async Task DismissIfEndedAsync(HandOver one)
     {
+        var settledLosses = table.Coordinator!.SettledLosses;
         var state = await table.Store.LoadAsync(one.Former.Key).ConfigureAwait(false);
         var id = one.Lease.Lease;
         if (state.IsKnown && state.Fence >= one.Lease.Token && !one.Former.MayHaveLostLease
             && !Array.Exists(state.Leases, found => found.Lease == id || found.Lease.IsSameGroup(id)))
         {
-            Dismiss(one.Former);
+            await DismissUnlessDataWasLostAsync(one.Former, settledLosses).ConfigureAwait(false);
         }
     }
 

@@ -153,7 +153,7 @@ internal sealed class StandbyActors(
         var result = await ConfirmEncoding.SendAsync(grain, holder, hold: default, silo.Features).ConfigureAwait(false);
         if (result is { Outcome: RenewOutcome.Renewed } && silo.Restores is { } restores)
         {
-            await restores.HandOvers.OnConfirmedAsync(former, settledLosses).ConfigureAwait(false);
+            await restores.HandOvers.DismissUnlessDataWasLostAsync(former, settledLosses).ConfigureAwait(false);
         }
     }
 

@@ -91,6 +91,19 @@ public sealed class LeaseHandOverTests : IDisposable
         Assert.True(_former.FormerOwners.IsEmpty);
     }
 
+    /// <summary>An earlier semaphore that was restored from outdated memory raises the fencing counter too.</summary>
+    [Fact]
+    public async Task Lease_ThatIsMissingWhileTheStoreMayHaveLostData_DoesNotCountAsEnded()
+    {
+        await HandOverAsync();
+        _store[Key].LoseData(withFence: false);
+        _detector.AnswersProbes = false;
+
+        await CheckAsync();
+
+        Assert.False(_former.FormerOwners.IsEmpty);
+    }
+
     [Fact]
     public async Task Lease_WhoseStateHasMigrated_IsClaimedWithoutAWrite()
     {
