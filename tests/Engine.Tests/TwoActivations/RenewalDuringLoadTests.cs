@@ -83,6 +83,22 @@ public sealed class RenewalDuringLoadTests : GrainAndStandby
         Assert.Equal(AnswerKind.Renewed, Key.Ask(Standby, rig => rig.AnswerFrom(Key.Store)));
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    [InlineData(LockMode.Exclusive)]
+    public void Renewal_WhenDataIsLostBetweenItsRefusalAndTheLoad_RestoresTheLease(LockMode mode)
+    {
+        Standby.Renew(HoldAndRenewAtGrain(mode));
+        Standby.AnswerFrom(Key.Store);
+        Key.GoBackTo(new());
+
+        var answer = Key.Ask(Standby, rig => [.. rig.Reclaim(), .. rig.AnswerFrom(Key.Store)]);
+
+        Assert.Equal(AnswerKind.Renewed, answer);
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     private void RenewDuringAnotherLoad(LeaseId lease)
     {
         Standby.Renew(Some.Lease(7));
