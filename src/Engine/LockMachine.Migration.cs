@@ -225,7 +225,8 @@ public sealed partial class LockMachine
         else if (Scope is not null)
         {
             var found = Array.Find(leases, each => each.Lease == _lease.Id && each.Left > TimeSpan.Zero);
-            if (found is not null && (found.TokenBlock != _lease.Epoch || refused == StoreCallPurpose.Renew))
+            if (found is not null
+                && (found.TokenBlock != _lease.Epoch || found.Token > _lease.Token || refused == StoreCallPurpose.Renew))
             {
                 ReloadScope(found, fence);
             }
@@ -296,6 +297,7 @@ public sealed partial class LockMachine
         var holder = _holders.Only!;
         var epoch = _lease.Epoch;
         var promised = _lease.Left(Now);
+        var lacksReentry = _lease.IsReentered && !found.IsReentered;
         if (found.TokenBlock == epoch)
         {
             BackOffIfRepeated();
@@ -319,6 +321,10 @@ public sealed partial class LockMachine
         {
             _lease.RestoreFor(promised, Now);
             _renewals.RewriteLease();
+            if (lacksReentry)
+            {
+                scope.OnReentryLost();
+            }
         }
 
         ApplyEarlyHolderCalls();

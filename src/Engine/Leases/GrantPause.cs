@@ -61,8 +61,10 @@ internal struct GrantPause()
     public readonly bool IsForLoss(TimeSpan now) => BarredUntil > now && _lost is [_, ..];
 
     /// <summary>Whether a stored lease is older than the one that was lost. It has ended, and a standby has restored it
-    /// from outdated memory.</summary>
-    public readonly bool PrecedesLoss(FencingToken token, TimeSpan now) => IsForLoss(now) && _lost![0].Token > token;
+    /// from outdated memory. A holder of permits has a higher token than its own lease too.</summary>
+    public readonly bool PrecedesLoss(RestoredLease found, TimeSpan now) =>
+        IsForLoss(now) && _lost is [var holder, ..] && holder.Token > found.Token
+        && !(found.Lease.IsOfSemaphore && holder.Lease.IsIn(found.Lease));
 
     /// <summary>Ends the pause when the last holder of the lost lease has released it. Within a scope, the request id
     /// identifies the hold.</summary>

@@ -98,6 +98,22 @@ internal sealed class ScopeRecorder(LeaseId lease)
         }
     }
 
+    /// <summary>Prepares the restore of the lease. Provisional holds become final, because the store may have lost
+    /// their confirmations. A re-entered lease starts a new epoch, because another activation may have reached the
+    /// present one with other holds.</summary>
+    public void OnDataLoss(in Lease held)
+    {
+        Confirm(request: null);
+        _hasChanges |= HasJournal && held.IsReentered;
+    }
+
+    /// <summary>Makes the next write announce a re-entry that the store has lost.</summary>
+    public void OnReentryLost()
+    {
+        _hasReentered = true;
+        _hasChanges = true;
+    }
+
     /// <summary>Makes a hold provisional, or gives it a new confirm window.</summary>
     public void AwaitConfirmation(RequestId request, TimeSpan until)
     {

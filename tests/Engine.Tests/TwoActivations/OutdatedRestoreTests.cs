@@ -191,6 +191,72 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
     }
 
+    /// <summary>Both activations have written the same re-entry in the same epoch, before and after the loss. Only the
+    /// grain's grant is final.</summary>
+    [Fact]
+    public void Hold_ThatTheGrainRestores_IsNotWithdrawnByItsStandby()
+    {
+        var lease = Hold(Key.Start(), InScope(1));
+        Renew(Standby, lease);
+        Hold(Grain, InScope(2));
+        Key.GoBackTo(new());
+        Acquire(Standby, Overdue(InScope(2)));
+        Key.Run(Grain, static rig => rig.Reclaim());
+
+        PassConfirmWindow(Standby);
+        Release(Standby, lease, 1);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Semaphore_ThatKeepsALaterLeaseOutOfTheStore_AdmitsNoHolder(LockMode laterMode)
+    {
+        var outdated = Hold(Standby, Request(1, LockMode.Semaphore));
+        Release(Key.Start(), outdated, 1);
+        Pass(1);
+        Hold(Grain, Request(2, laterMode));
+        LoseDataAndRestoreAtStandby();
+        Key.Run(Grain, static rig => rig.Reclaim());
+
+        Assert.Equal(AnswerKind.Lost, Key.Ask(Grain, rig => rig.Renew(outdated)));
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3, LockMode.Semaphore)).Kind);
+    }
+
+    [Fact]
+    public void Hold_WhoseConfirmationWasLost_IsNotWithdrawn()
+    {
+        var lease = Hold(Standby, InScope(1));
+        Acquire(Standby, Overdue(InScope(2)));
+        Assert.Equal(AnswerKind.Renewed, Key.Ask(Grain, rig => rig.Confirm(lease, InScope(2).Id)));
+        LoseDataAndRestoreAtStandby();
+
+        PassConfirmWindow(Standby);
+        Release(Standby, lease, 1);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Fact]
+    public void Reentry_ThatAStoreWithoutJournalsHasLost_IsAnnouncedAgain()
+    {
+        var granter = Key.Start(recordsHolders: false);
+        var other = Key.Start(recordsHolders: false);
+        var lease = Hold(granter, InScope(1));
+        Renew(other, lease);
+        Hold(granter, InScope(2));
+        Key.GoBackTo(new());
+        Key.Run(other, static rig => rig.Reclaim());
+        Key.Run(granter, static rig => rig.Reclaim());
+
+        Release(other, lease, 1);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     /// <summary>After a data loss, a standby may make no write that counts as a grant.</summary>
     private void RestoreAtStandbyWithoutGranting()
     {
