@@ -225,8 +225,8 @@ public sealed partial class LockMachine
         else if (Scope is not null)
         {
             var found = Array.Find(leases, each => each.Lease == _lease.Id && each.Left > TimeSpan.Zero);
-            if (found is not null
-                && (found.TokenBlock != _lease.Epoch || found.Token > _lease.Token || refused == StoreCallPurpose.Renew))
+            var isChanged = found?.TokenBlock != _lease.Epoch || found.Token > _lease.Token;
+            if (found is not null && (isChanged || refused == StoreCallPurpose.Renew))
             {
                 ReloadScope(found, fence);
             }
