@@ -36,6 +36,11 @@ public readonly partial record struct StoreEffect
     /// also refuses an extension. Default: 0, for any epoch.</summary>
     public int OldEpoch { get; init; }
 
+    /// <summary>Whether a store must refuse this extension of a scope's lease, because the lease was written again with
+    /// a higher token. Its epoch does not show that, and further holds would get the lower token.</summary>
+    /// <param name="stored">The first token of the stored lease.</param>
+    internal bool PredatesRewrite(long stored) => OldEpoch != 0 && Token.Value < stored;
+
     /// <summary>The holds that the writer knows of a scope with a journal, ended ones too; otherwise null. Two
     /// activations can reach the same epoch on different masters, so a master also refuses the change if its journal
     /// has another confirmed hold.</summary>

@@ -248,7 +248,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
             return isForgotten ? null : Missing(seen, now);
         }
 
-        if (!IsAsLeft(seen, effect)
+        if (!IsAsLeft(seen, effect) || effect.PredatesRewrite(seen.Row.Token)
             || effect.Journal?.IsOvertakenBy(seen.Lease, seen.Journal?.Commit.Version ?? 0) == true)
         {
             return Missing(seen, now);

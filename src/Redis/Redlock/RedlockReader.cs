@@ -115,12 +115,16 @@ internal sealed class RedlockReader(
         // The fence record of a shared lease may still have its previous id.
         var id = LeaseId.TryParse(votes[0].Held, out var held) ? held : found.Lease;
 
+        // A master that has a repeated write of a scope's lease refuses every extension with the earlier token.
+        var isOfScope = !found.Lease.IsOfGroup && !found.ReentrancyScope.IsNone;
+
         // Any two majorities share a master, so the latest journal has every write that a holder was told of.
         var journals = votes.Select(vote => vote.JournalOf(id, vote.Left)).OfType<StoredJournal>()
             .OrderBy(static journal => journal.Commit.Version).ToArray();
         return found with
         {
             Lease = id,
+            Token = isOfScope ? leases.Max(static lease => lease.Token) : found.Token,
             IsReentered = leases.Any(static lease => lease.IsReentered),
             Journal = journals is [.., var latest]
                 ? latest with { Text = ScopeJournal.Merge([.. journals.Select(static journal => journal.Text)]) }

@@ -143,7 +143,7 @@ internal sealed class LockRow
         var left = own.Term.Left(now);
         var isRenamed = own.Lease != effect.Lease;
         if ((isRenamed && left > effect.OldLeftAtMost) || (effect.OldEpoch != 0 && effect.OldEpoch != Epoch)
-            || effect.Journal?.IsOvertakenBy(own.Lease, own.JournalVersion) == true)
+            || effect.PredatesRewrite(Token) || effect.Journal?.IsOvertakenBy(own.Lease, own.JournalVersion) == true)
         {
             return Held(left);
         }

@@ -16,4 +16,21 @@ public sealed class RewrittenLeaseTests : GrainAndStandby
         Assert.Equal(rewritten.Token, Assert.Single(Standby.Machine.KnownHolders).Token);
         Assert.Equal(rewritten.Token, Acquire(Standby, InScope(2)).Token);
     }
+
+    /// <summary>The wall clock goes back, so the tokens are too close for the version of the journal to tell.</summary>
+    [Fact]
+    public void Reentry_AtAnActivationThatLoadedTheFirstWrite_GetsTheTokenOfTheSecond()
+    {
+        var request = InScope(1) with { Wait = TimeSpan.FromSeconds(10), Hold = TimeSpan.FromSeconds(10) };
+        Grain.Now = Key.Now;
+        Grain.Acquire(request);
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Grain.Failed();
+        Standby.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);
+        Pass(0.1);
+        Grain.WallStep = TimeSpan.FromSeconds(-1);
+        var first = Key.Run(Grain, static rig => rig.Expire()).Only(AnswerKind.Granted);
+
+        Assert.Equal(first.Token, Acquire(Standby, InScope(2)).Token);
+    }
 }

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using LockActors.TestKit;
 using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 
@@ -28,6 +29,29 @@ public sealed class StoredScopeTests
         Assert.Equal(LockOutcome.Busy, await TryAsync(key.Activate()));
         Assert.Equal(0, (await key.Activate().ReleaseAsync(lease, _inner.Id)).HoldsLeft);
         Assert.Equal(LockOutcome.Granted, await TryAsync(key.Activate()));
+    }
+
+    /// <summary>A write of unknown outcome is repeated with the same lease id and epoch, but a higher token.</summary>
+    [RedisTheory]
+    [MemberData(nameof(Stores))]
+    public async Task Reentry_AtAnActivationThatHasMissedARepeatedWrite_GetsItsToken(StoreKind store)
+    {
+        await using var key = await StartAsync(store);
+        var outdated = key.Activate();
+        var first = (await outdated.AcquireAsync(_outer)).Grant!;
+        var repeated = new StoreEffect
+        {
+            Verb = StoreVerb.Place,
+            Lease = first.LeaseId,
+            Token = new(first.Token.Value + 1000),
+            TokenBlock = 1,
+            Ttl = Ttl,
+            ReentrancyScope = _outer.ReentrancyScope,
+            Request = _outer.Id,
+        };
+        Assert.Equal(StoreOutcome.Done, (await key.LastTable.Store.PlaceAsync(outdated.Key, repeated)).Outcome);
+
+        Assert.Equal(repeated.Token, (await outdated.AcquireAsync(_inner)).Grant?.Token);
     }
 
     [RedisTheory]

@@ -1,5 +1,6 @@
 using LockActors.Engine;
 using LockActors.Redis.Redlock;
+using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
@@ -124,6 +125,23 @@ public sealed class QuorumTests
         var state = RedlockReader.Judge([.. states], masterCount: 3);
 
         Assert.Equal((earlier.Token.Value + 4, true), (state.Fence.Value, state.Lease!.IsReentered));
+    }
+
+    /// <summary>Only an extension with both passes on every master.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Judge_OfAScopeThatWasWrittenTwice_TakesTheHighestTokenAndEpoch(int master)
+    {
+        var first = LeaseWrites.Of(1) with { ReentrancyScope = Some.Scope("a"), TokenBlock = 2 };
+        var second = first with { Token = new(first.Token.Value + 100), TokenBlock = 1 };
+        var states = Enumerable.Range(0, 3).Select(at => new MasterState(
+            first.Lease.Reveal(), first.Ttl, FenceRecord.Of(at == master ? first : second).ToString()));
+
+        var lease = RedlockReader.Judge([.. states], masterCount: 3).Lease!;
+
+        Assert.Equal((second.Token, first.TokenBlock), (lease.Token, lease.TokenBlock));
     }
 
     [Fact]

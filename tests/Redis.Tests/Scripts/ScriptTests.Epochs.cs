@@ -17,6 +17,17 @@ public sealed partial class ScriptTests
     }
 
     [RedisFact]
+    public async Task Extend_OnAMasterThatHasMissedARepeatedWrite_GivesItThatTokenAndEpoch()
+    {
+        await PlaceAsync(First);
+        var repeated = First with { Token = Second.Token, OldEpoch = First.TokenBlock };
+
+        Assert.Equal(MasterResultCode.Done, (await ExtendAsync(repeated, MissingLeasePolicy.Refuse)).Answer);
+
+        Assert.Equal(FenceRecord.Of(repeated), await _plain.StringGetAsync("{lock:script}:fence"));
+    }
+
+    [RedisFact]
     public async Task Extend_BelowTheFencingCounter_GivesTheLeaseNoOtherId()
     {
         await PlaceAsync(Second);

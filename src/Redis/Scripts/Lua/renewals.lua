@@ -40,6 +40,14 @@ local function lease_verbs()
     return grant == new_grant and holder ~= new_holder
   end
 
+  -- By how much the first token in the fence record exceeds that of an extension, if the extension depends on its epoch.
+  -- A lease that was written again keeps its id and its epoch, and has a higher token.
+  local function token_lead(known, text, epoch)
+    if not epoch or epoch == ANY_EPOCH or not known or known == text then return 0 end
+    if string.match(known, RECORD_LEASE) ~= string.match(text, RECORD_LEASE) then return 0 end
+    return verbs.first_token(known) - verbs.first_token(text)
+  end
+
   -- Extends a lease. Guarantees: it never overwrites a live lease of another holder, and it shortens a lease only if
   -- the clock went back. With PUT_BACK it never restores a lease that was released, revoked or succeeded by another.
   --
@@ -60,7 +68,8 @@ local function lease_verbs()
   -- If the lease gets a new id:
   --   former, most_left: its previous id, which is replaced (or empty), and the most time that it may have left.
   -- If another process may have claimed the lease:
-  --   epoch: as for is_claimed(), or nothing.
+  --   epoch: as for is_claimed(), or nothing. With an epoch, an extension with an outdated token is refused too, and a
+  --     master that has missed the repeated write of a lease gets its token.
   function verbs.extend(
       lock, fence, lease, ttl, last, text, retention, more, longest,
       if_missing, old,
@@ -87,11 +96,11 @@ local function lease_verbs()
 
     -- The lock has the lease. This is the usual case.
     if held == lease then
-      local left = redis.call('PTTL', lock)
-      if epoch and is_claimed(lock, lease, known, epoch) then return {HELD_BY_OTHER, left, counter} end
+      local left, lead = redis.call('PTTL', lock), token_lead(known, text, epoch)
+      if lead > 0 or (epoch and is_claimed(lock, lease, known, epoch)) then return {HELD_BY_OTHER, left, counter} end
       local is_overlong = left > tonumber(longest) and counter <= tonumber(last)
       if extends and (left < tonumber(ttl) or is_overlong) then redis.call('PEXPIRE', lock, ttl) end
-      local replaces_record = not known or string.find(text, RECORD_IS_REENTERED)
+      local replaces_record = not known or lead < 0 or string.find(text, RECORD_IS_REENTERED)
         or (extends and has_new_holder(known, text))
       local raises_counter = more ~= '0' or counter < tonumber(last)
       if replaces_record or raises_counter then

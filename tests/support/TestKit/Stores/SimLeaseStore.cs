@@ -128,7 +128,8 @@ public sealed class SimLeaseStore
             return StoreReply.Done;
         }
 
-        if (!IsAsLeft(effect) || effect.Journal?.IsOvertakenBy(there, _placed.Journal?.Version ?? 0) == true)
+        if (!IsAsLeft(effect) || effect.PredatesRewrite(_placed.Token.Value)
+            || effect.Journal?.IsOvertakenBy(there, _placed.Journal?.Version ?? 0) == true)
         {
             return Missing(now);
         }
