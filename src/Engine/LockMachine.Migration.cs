@@ -165,6 +165,7 @@ public sealed partial class LockMachine
             _lease.Id = _lease.Id.OfNextProcess((ushort)At.UnixMicroseconds);
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
+            ReopenUncertainExpiries();
             if (lease.Token < _tokens.LastOfWriter && !lease.Lease.IsOfSemaphore)
             {
                 // A standby has restored the lease from outdated memory. Its new readers come after that writer.
@@ -272,7 +273,23 @@ public sealed partial class LockMachine
         if (_lease.MayBeLost && !found.MayHaveEnded)
         {
             // Another activation has restored the lease, and may renew its holders until the claim arrives.
-            _holders.ExpectUnknown(_lease, _lease.Deadline);
+            ExpectUnknownHolders();
+        }
+    }
+
+    private void ExpectUnknownHolders()
+    {
+        _holders.ExpectUnknown(_lease, _lease.Deadline);
+        ReopenUncertainExpiries();
+    }
+
+    /// <summary>Makes unknown holders of those that have expired here, if the journal may lack their renewals.
+    /// </summary>
+    private void ReopenUncertainExpiries()
+    {
+        if (RecordsHolders && !_holders.KnowsLimitedShares)
+        {
+            Ended?.ReopenExpiredHoldersOf(_lease.Id);
         }
     }
 
@@ -397,7 +414,7 @@ public sealed partial class LockMachine
             {
                 // Another activation may have restored the lease from memory that lacks the holders known here.
                 _lease.OnRestoredElsewhere(Earlier(mayBeLostUntil - Now, _limits.MaxTtl), Now);
-                _holders.ExpectUnknown(_lease, _lease.Deadline);
+                ExpectUnknownHolders();
                 _renewals.RewriteLease();
             }
             else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })

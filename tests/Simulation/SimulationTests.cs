@@ -68,8 +68,10 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("402000001-402000040")]
     [InlineData("402001809")]
     [InlineData("402004852")]
-    [InlineData("403000001-403000040")]
+    [InlineData("402805197")]
+    [InlineData("403000001-403000050")]
     [InlineData("403025255")]
+    [InlineData("403803159")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -96,6 +96,17 @@ internal static class JournalFormat
         return holders.Values;
     }
 
+    /// <summary>Reads the last record of one holder, without parsing the others.</summary>
+    /// <returns>Null if the holder has ended, or is not listed.</returns>
+    public static HolderRecord? FindHolder(string text, LeaseId holder)
+    {
+        var id = $"{holder.ToBits():N}";
+        var start = text.LastIndexOf($"H {id} ", StringComparison.Ordinal);
+        return start < 0 || text.AsSpan(start).Contains($"\nE {id}\n", StringComparison.Ordinal)
+            ? null
+            : HolderOf(text[start..text.IndexOf('\n', start)].Split(' ', HolderFields));
+    }
+
     private static HolderRecord? HolderOf(string[] fields)
     {
         if (fields is not ["H", var id, var asked, var scope, var number, var from, var to, var ttl, var done, var name]

@@ -17,10 +17,15 @@ internal sealed record StoredJournal(string Text, JournalCommit Commit)
         return new(JournalFormat.Write([], [], unknown), unknown);
     }
 
-    /// <summary>Whether the journal of a shared lease claims to list all holders, and never mentions this one.
-    /// </summary>
-    public bool Omits(LeaseId holder) =>
-        Commit.UnknownFor <= TimeSpan.Zero && !Text.Contains($"{holder.ToBits():N}", StringComparison.Ordinal);
+    /// <summary>How much time has passed at least since the last write. The store began to count the lease's TTL after
+    /// the writer had read its clock.</summary>
+    public TimeSpan AgeAt(TimeSpan leaseLeft) => Later(Commit.Ttl - leaseLeft, TimeSpan.Zero);
+
+    /// <summary>Whether the journal of a shared lease claims to list all holders, and has no unexpired record of this
+    /// one.</summary>
+    public bool Omits(LeaseId holder, TimeSpan leaseLeft) =>
+        Commit.UnknownFor <= TimeSpan.Zero
+        && (JournalFormat.FindHolder(Text, holder) is not { } record || record.Until <= Commit.At + AgeAt(leaseLeft));
 
     /// <summary>Hides the text, which contains lease ids.</summary>
     public override string ToString() => $"journal version {Commit.Version}";

@@ -10,8 +10,15 @@ internal static class UnknownHolders
     {
         holders.NoteDue(until);
         holders.Unknown = Holder.NamedBy(lease, until);
+        holders.Unknown.CountedFrom = lease.CountedFrom;
         holders.LacksOnlyReaders = false;
     }
+
+    /// <summary>Whether a holder may have renewed since its record was written. A journal that lacks holders after a
+    /// data loss lacks renewals too, so only a validity that was granted since then is certain.</summary>
+    public static bool MayLackRenewalOf(this in Holders holders, Holder holder, TimeSpan now) =>
+        holders is { KnowsLimitedShares: false, Unknown: { } unknown } && unknown.Deadline > now
+        && holder is { HasValidity: true, IsDone: false } && holder.CountedFrom <= unknown.CountedFrom;
 
     /// <summary>Whether to accept an unrecorded lease id as a holder. A renewal is enough evidence, because a client
     /// stops renewing a lease that has ended.</summary>

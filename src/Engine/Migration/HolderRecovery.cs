@@ -18,8 +18,7 @@ internal static class HolderRecovery
             return;
         }
 
-        // The store began to count the TTL after the writer had read its clock, so at least this much time has passed.
-        var elapsed = Later(commit.Ttl - found.Left, TimeSpan.Zero);
+        var elapsed = found.Journal.AgeAt(found.Left);
         var clockOffset = now - (commit.At + elapsed);
         foreach (var record in records.Where(record => record.Until + clockOffset > now))
         {

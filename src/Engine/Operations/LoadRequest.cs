@@ -41,7 +41,7 @@ internal sealed class LoadRequest
 
     /// <summary>Whether a stored lease includes <see cref="Holder"/>, also according to its journal.</summary>
     public bool ListsHolder(RestoredLease found) =>
-        IncludesHolder(found) && !(found.Lease.IsOfGroup && found.Journal?.Omits(Holder) == true);
+        IncludesHolder(found) && !(found.Lease.IsOfGroup && found.Journal?.Omits(Holder, found.Left) == true);
 
     /// <summary>Whether a stored lease is that of <see cref="Holder"/>, or the shared lease that it has joined.
     /// </summary>

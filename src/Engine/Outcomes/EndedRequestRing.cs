@@ -55,6 +55,16 @@ internal struct EndedRequestRing()
         }
     }
 
+    /// <summary>Removes the lease ids of a shared lease's holders that have expired.</summary>
+    public readonly void ForgetExpiredIn(LeaseId group)
+    {
+        foreach (ref var entry in _entries.AsSpan())
+        {
+            var hasExpiredInGroup = entry.Reason == EndReason.Expired && entry.Lease.IsIn(group);
+            entry = hasExpiredInGroup ? entry with { Lease = default } : entry;
+        }
+    }
+
     /// <summary>Appends all entries, the oldest first.</summary>
     public readonly void CopyTo(List<EndedRequest> all)
     {

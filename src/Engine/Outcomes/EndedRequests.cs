@@ -73,6 +73,9 @@ internal sealed class EndedRequests
         _ring.Forget(lease);
     }
 
+    /// <summary>Forgets the expiries of a shared lease's holders. The outcomes of their requests stay.</summary>
+    public void ReopenExpiredHoldersOf(LeaseId group) => _ring.ForgetExpiredIn(group);
+
     public EndedRequest? Find(RequestId request)
     {
         if (request.IsNone)
