@@ -6,6 +6,10 @@ namespace LockActors.Engine;
 /// waiters from this one, unless it crashed.</summary>
 public sealed partial class LockMachine
 {
+    /// <summary>Whether a restore was refused for another lease, so that it may succeed once that lease is gone.
+    /// </summary>
+    private bool MayRepeatRestore => _lease.MayBeLost && _store is { HasMetOtherLease: true, Refusals: <= 2 };
+
     /// <summary>Stops granting, and removes released leases from the store at once. Call it before the process stops or
     /// the key migrates. A held lease stays.</summary>
     /// <param name="now">The time.</param>
@@ -212,6 +216,10 @@ public sealed partial class LockMachine
                 _pause.PollNow();
                 BackOffIfRepeated();
             }
+        }
+        else if (refused == StoreCallPurpose.Renew && leases is [] && MayRepeatRestore)
+        {
+            _renewals.RewriteLease();
         }
         else if (refused == StoreCallPurpose.Renew && Array.Find(leases, IsOutdatedRestore) is { } outdated)
         {

@@ -72,6 +72,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("403000001-403000050")]
     [InlineData("403025255")]
     [InlineData("403803159")]
+    [InlineData("403807409")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

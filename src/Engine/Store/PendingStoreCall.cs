@@ -9,6 +9,9 @@ internal struct PendingStoreCall()
     /// <summary>How many changes the store has refused since it last made one.</summary>
     public int Refusals;
 
+    /// <summary>Whether another lease, or another epoch of the same one, caused the last refusal.</summary>
+    public bool HasMetOtherLease;
+
     private StoreEffect _effect;
 
     public StoreCallPurpose Purpose { get; private set; }

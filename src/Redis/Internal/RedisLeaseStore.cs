@@ -319,11 +319,10 @@ internal sealed class RedisLeaseStore
         return Reply(reply) with { HasRestored = reply.WasMissing };
     }
 
-    /// <summary>Whether an extension has found its lease missing, and no sign that it has ended. A semaphore that was
-    /// restored from outdated memory has raised the fencing counter, so any other lease may be an earlier one.
-    /// </summary>
-    private static bool MayShowDataLoss(in StoreReply reply, in StoreEffect extension) => reply.HasRestored
-        || (reply.Outcome == StoreOutcome.Refused && (IsHeldByOther(reply) || reply.Refusal.Fence < extension.Token));
+    /// <summary>Whether an extension has found its lease missing. Neither the fencing counter nor another lease proves
+    /// that it has ended, because both may come from a restore from outdated memory.</summary>
+    private static bool MayShowDataLoss(in StoreReply reply) =>
+        reply.HasRestored || reply.Outcome == StoreOutcome.Refused;
 
     private static bool IsHeldByOther(in StoreReply reply) =>
         reply is { Outcome: StoreOutcome.Refused, Refusal.Kind: StoreRefusalKind.HeldByOther };
@@ -386,7 +385,7 @@ internal sealed class RedisLeaseStore
         {
             // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
-            if (Grace is not null && MayShowDataLoss(reply, effect))
+            if (Grace is not null && MayShowDataLoss(reply))
             {
                 // A flush closes no connection. A server that evicts restores leases only in a grace period, and a silo
                 // must know of the loss before it admits a holder to a restored lease.

@@ -18,6 +18,26 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Restore_ThatMetALeaseWhichHasEndedSince_IsRepeated(LockMode mode)
+    {
+        var outdated = Hold(Standby, Request(1, mode));
+        Release(Key.Start(), outdated, 1);
+        Pass(1);
+        var lease = Hold(Grain, Request(2, mode));
+        LoseDataAndRestoreAtStandby();
+        Grain.Reclaim();
+        Grain.AnswerFrom(Key.Store);
+        Release(Standby, outdated, 1);
+
+        Key.Run(Grain, rig => rig.AnswerFrom(Key.Store));
+
+        Renew(Grain, lease);
+    }
+
     [Fact]
     public void Writer_WhoseReadLockIsRestored_StillExcludesReaders()
     {

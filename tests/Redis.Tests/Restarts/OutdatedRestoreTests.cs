@@ -38,6 +38,26 @@ public sealed class OutdatedRestoreTests
     }
 
     [RedisTheory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Restore_OfALeaseThatWasRemovedWithoutItsLastHolder_Succeeds(LockMode mode)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var (grain, standby) = (rig.Activate(Store(rig), Key), rig.Activate(Store(rig), Key));
+        var request = LockRequests.In(mode);
+        var known = (await grain.AcquireAsync(request).Soon()).Grant!;
+        Assert.Equal(RenewOutcome.Renewed, (await standby.RenewAsync(known.LeaseId, known.Ttl).Soon()).Outcome);
+        var missed = (await standby.AcquireAsync(request with { Id = RequestId.New() }).Soon()).Grant!;
+
+        await rig.FlushAsync();
+        Assert.Equal(RenewOutcome.Renewed, (await grain.RenewAsync(known.LeaseId, known.Ttl).Soon()).Outcome);
+        Assert.Equal(ReleaseOutcome.Released, (await grain.ReleaseAsync(known.LeaseId).Soon()).Outcome);
+        Assert.Equal("0", await rig.Server.AskAsync("EXISTS lock:k"));
+
+        Assert.Equal(RenewOutcome.Renewed, (await standby.RenewAsync(missed.LeaseId, missed.Ttl).Soon()).Outcome);
+    }
+
+    [RedisTheory]
     [InlineData(LockMode.Exclusive)]
     [InlineData(LockMode.Shared)]
     [InlineData(LockMode.Semaphore)]

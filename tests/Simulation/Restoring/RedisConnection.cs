@@ -41,8 +41,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => GrantAsync(key, effect);
 
-    /// <summary>A lease that was missing causes a probe. In a grace period, it replaces one with a lower token.
-    /// </summary>
+    /// <summary>A lease that was missing causes a probe. In a grace period, it replaces one with a lower token,
+    /// and is restored even if it has expired or was removed since the loss.</summary>
     public async ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
     {
         var wasMissing = false;
@@ -51,13 +51,14 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             var found = Redis[key].Load(_run.Simulator.Now);
             var isOlder = found.Lease?.Token < effect.Token
                 && (found.Lease.Lease.IsOfSemaphore || found.Fence < effect.Token);
-            if (isOlder && _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false })
+            var reclaims = _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false };
+            if (isOlder && reclaims)
             {
                 Redis[key].LoseData(withFence: true);
             }
 
             wasMissing = found.Lease is null;
-            return Apply(key, effect);
+            return Apply(key, effect, reclaims);
         });
         return wasMissing && !await ProbeAsync() ? StoreReply.Failed : reply;
     }
@@ -126,9 +127,10 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
         return true;
     }
 
-    private StoreReply Apply(LockKey key, in StoreEffect effect)
+    private StoreReply Apply(LockKey key, in StoreEffect effect, bool reclaims = false)
     {
-        var reply = Redis[key].Apply(effect, _run.Simulator.Now);
+        var now = _run.Simulator.Now;
+        var reply = reclaims ? Redis[key].ExtendInGracePeriod(effect, now) : Redis[key].Apply(effect, now);
         _run.Trail?.Add(
             $"    {key}: {_silo} {effect.Verb} {NameOf(effect.Lease)}, token {effect.Token.Value % 1_000_000}"
             + $" for {effect.Ttl.TotalSeconds:F1} s => {reply.Outcome} {reply.Refusal.Kind}");

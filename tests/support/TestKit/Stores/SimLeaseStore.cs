@@ -11,6 +11,9 @@ public sealed class SimLeaseStore
     private TimeSpan _until;
     private bool _outside;
 
+    /// <summary>Whether a removal has raised the fencing counter since the last lease was written.</summary>
+    private bool _hasRaisedFence;
+
     /// <summary>The highest fencing token that was stored.</summary>
     public long Fence { get; private set; }
 
@@ -58,6 +61,20 @@ public sealed class SimLeaseStore
         Fence = withFence ? 0 : Fence;
     }
 
+    /// <summary>Applies an extension as one Redis does in a grace period. It also restores a lease that has expired or
+    /// was removed, unless the fencing counter shows a later lease, a revoke, or a release by another instance.
+    /// </summary>
+    public StoreReply ExtendInGracePeriod(in StoreEffect effect, TimeSpan now)
+    {
+        if (now < _until || _hasRaisedFence || _placed.Token != effect.Token)
+        {
+            return Extend(effect, now);
+        }
+
+        Store(effect, now);
+        return StoreReply.Done;
+    }
+
     private StoreReply Place(in StoreEffect effect, TimeSpan now)
     {
         var there = LeaseAt(now);
@@ -99,12 +116,17 @@ public sealed class SimLeaseStore
             return StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: new FencingToken(Fence));
         }
 
+        Store(effect, now);
+        return StoreReply.Done;
+    }
+
+    private void Store(in StoreEffect effect, TimeSpan now)
+    {
         _placed = effect;
         _outside = false;
+        _hasRaisedFence = false;
         _until = now + effect.Ttl;
-        Fence = effect.Fence.Value;
         AddTokens(effect);
-        return StoreReply.Done;
     }
 
     private StoreReply Extend(in StoreEffect effect, TimeSpan now)
@@ -166,7 +188,8 @@ public sealed class SimLeaseStore
         }
 
         // This tells another instance, which still counts the lease as held, that it did not expire early.
-        Fence += effect.RaisesFenceIn(_placed.TokenBlock) ? 1 : 0;
+        _hasRaisedFence = effect.RaisesFenceIn(_placed.TokenBlock);
+        Fence += _hasRaisedFence ? 1 : 0;
         _until = TimeSpan.Zero;
         return StoreReply.Done;
     }
