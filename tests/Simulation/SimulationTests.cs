@@ -73,6 +73,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("403025255")]
     [InlineData("403803159")]
     [InlineData("403807409")]
+    [InlineData("403821838")]
     public async Task Simulation_OfEverySeed_KeepsEveryRule(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual)));
 

@@ -462,7 +462,9 @@ internal sealed class RedisLeaseStore
         }
 
         // A lagging replica may still have another process's lease. If its token is lower, it ended before this one.
-        if (FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is not { } older || older.Token >= effect.Token)
+        // That does not hold for the same shared lease under another id, whose token a claim may have raised.
+        if (FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is not { } older || older.Token >= effect.Token
+            || (effect.Lease.IsOfGroup && older.Lease.IsSameGroup(effect.Lease)))
         {
             return reply;
         }

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
@@ -55,6 +56,34 @@ public sealed class OutdatedRestoreTests
         Assert.Equal("0", await rig.Server.AskAsync("EXISTS lock:k"));
 
         Assert.Equal(RenewOutcome.Renewed, (await standby.RenewAsync(missed.LeaseId, missed.Ttl).Soon()).Outcome);
+    }
+
+    /// <summary>An activation raises the token of a shared lease when its claim finds a higher fencing counter.
+    /// </summary>
+    [RedisTheory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Restore_OfTheSameSharedLeaseWithAHigherToken_DoesNotReplaceIt(LockMode mode)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var store = Store(rig);
+        var actor = rig.Activate(store, Key);
+        var held = (await actor.AcquireAsync(LockRequests.In(mode)).Soon()).Grant!;
+        await rig.FlushAsync();
+        Assert.Equal(RenewOutcome.Renewed, (await actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        var restored = await store.LoadAsync(Key);
+        var id = restored.Lease!.Lease.Reveal();
+        Assert.True(LeaseId.TryParse($"{id[..16]}{(id[16] == '0' ? '1' : '0')}{id[17..]}", out var ofOtherActivation));
+
+        var reply = await store.ExtendAsync(Key, LeaseWrites.Of(1) with
+        {
+            Verb = StoreVerb.Extend,
+            Lease = ofOtherActivation,
+            Token = new(restored.Fence.Value + 1),
+        });
+
+        Assert.Equal(StoreOutcome.Refused, reply.Outcome);
+        Assert.Equal(restored.Lease.Lease, (await store.LoadAsync(Key)).Lease?.Lease);
     }
 
     [RedisTheory]
