@@ -141,6 +141,9 @@ internal sealed class Rig
 
     public Answer[] Revoke(FencingToken? token = null) => Follow(Machine.Revoke(NextCall(), token, Moment));
 
+    public Answer[] RepeatRevoke(FencingToken token) =>
+        Follow(Machine.RepeatRevoke(NextCall(), token, Moment, new()));
+
     public Answer[] Drain() => Follow(Machine.Drain(Moment));
 
     public Answer[] Reclaim() => Follow(Machine.Reclaim(Moment));
