@@ -479,14 +479,35 @@ public sealed partial class LockMachine
     /// <summary>Repeats a grant without a change, and without a promise: its confirmation asks the store.</summary>
     private void GrantProvisionally(in RenewalRequest asked, Holder holder)
     {
-        if (!holder.HasValidity || Scope?.HasUnwritten == true)
+        var delay = asked.Reentry?.Delay ?? holder.Delay;
+        if (delay.IsSlow)
         {
-            var window = (asked.Reentry?.Delay ?? holder.Delay).ConfirmWindow(_limits, Now);
-            _renewals.Add(asked with { ConfirmWindow = RecordsHolders ? window : null });
+            RestartConfirmWindow(asked.Request, holder, delay);
+        }
+
+        if (!holder.HasValidity || Scope?.HasUnwritten == true || (delay.IsSlow && holder.HasShortRecord))
+        {
+            _renewals.Add(asked with { ConfirmWindow = RecordsHolders ? delay.ConfirmWindow(_limits, Now) : null });
             return;
         }
 
         holder.Ttl = asked.Ttl;
         AnswerHeld(asked, holder, isProvisional: true);
+    }
+
+    /// <summary>Counts the confirm window of a provisional grant from now. A slow caller that learns of its grant only
+    /// from a repeated call has used up the window for that call.</summary>
+    private void RestartConfirmWindow(RequestId request, Holder holder, CallerDelay delay)
+    {
+        if (!holder.Confirmed)
+        {
+            holder.Delay = delay;
+            holder.Deadline = Later(holder.Deadline, Earlier(holder.FullDeadline, ConfirmDeadlineFor(delay)));
+        }
+
+        if (Scope?.IsUnconfirmed(request) == true)
+        {
+            Scope.AwaitConfirmation(request, ConfirmDeadlineFor(delay));
+        }
     }
 }
