@@ -44,6 +44,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     private long _offeredAt;
     private TimeSpan _roundTrip;
 
+    /// <summary>When the router last sent an unanswered call on a detour.</summary>
+    private TimeSpan? _resentAt;
+
     /// <summary>The failure of the lease store that the grain reported last, and has counted itself.</summary>
     private string? _storeFailure;
 
@@ -150,6 +153,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// <summary>Receives a call that was repeated elsewhere, and may still be granted.</summary>
     public void OnRetriedElsewhere(Task<AcquireResult> late)
     {
+        _resentAt = Time.Monotonic();
         LazyInitializer.EnsureInitialized(ref _repeated, () => new(_transport, Key)).Add(_call, late);
         UndoRepeatedCallsIfOver();
     }
@@ -390,7 +394,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
         AcquireResult? result = null;
         string? cause;
-        var asking = LockCall.Of(static (grain, it) => grain.AcquireAsync(it.call), (call, owner: this));
+        var asking = LockCall.Of(
+            static (grain, it) => grain.AcquireAsync(it.owner.MarkIfResent(it.call, it.sent)),
+            (call, sent, owner: this));
         var answer = _transport.CallAsync(
             asking with
             {
@@ -426,7 +432,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             return new AcquireReply(LockOutcome.Unavailable, Cause: cause);
         }
 
-        NoteRoundTrip(Time.Monotonic() - sent - (result.Outcome == LockOutcome.Queued ? call.Hold : TimeSpan.Zero));
+        var heldOpen = result.Outcome == LockOutcome.Queued ? call.Hold : TimeSpan.Zero;
+        NoteRoundTrip(Time.Monotonic() - sent - ResentAfter(sent) - heldOpen);
         _storeFailure = result.Field is null ? result.Message : null;
         if (result.Outcome == LockOutcome.Queued)
         {
@@ -444,6 +451,12 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
                 IsOverloaded = result.Details is { IsOverloaded: true },
             };
     }
+
+    /// <inheritdoc cref="AcquireCall.ResentAfter"/>
+    private TimeSpan ResentAfter(TimeSpan sent) => _resentAt is { } at && at > sent ? at - sent : TimeSpan.Zero;
+
+    private AcquireCall MarkIfResent(AcquireCall call, TimeSpan sent) =>
+        ResentAfter(sent) is { Ticks: > 0 } after ? call with { ResentAfter = after } : call;
 
     /// <summary>Keeps the duration of an answered call. It is never zero, which a grain reads as unknown.</summary>
     private void NoteRoundTrip(TimeSpan duration) => _roundTrip = duration > Moment ? duration : Moment;

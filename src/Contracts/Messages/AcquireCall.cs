@@ -146,4 +146,9 @@ public sealed partial record AcquireCall
     /// call, and unless the caller <see cref="LockRequest.AlwaysConfirms"/>.</summary>
     [Id(30)]
     internal TimeSpan RoundTrip { get; init; }
+
+    /// <summary>How long after its first attempt the router has sent this call on a detour; zero in a first attempt.
+    /// The call is late by that much, but its caller is not slow.</summary>
+    [Id(31)]
+    internal TimeSpan ResentAfter { get; init; }
 }

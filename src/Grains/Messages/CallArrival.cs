@@ -20,9 +20,11 @@ internal readonly record struct CallArrival(long Now, bool FollowsPause)
     public bool IsOverdue(AcquireCall call) => DelayOf(call) > LockRequest.OverdueAfter;
 
     /// <summary>The round trip of a first call, which its caller has yet to measure. The way back is assumed to take as
-    /// long as the way here.</summary>
+    /// long as the way here, without the time that an earlier attempt has lost.</summary>
     public TimeSpan EstimateRoundTrip(AcquireCall call) =>
-        IsOverdue(call) && !FollowsPause ? 2 * DelayOf(call) : TimeSpan.Zero;
+        DelayOf(call, call.ResentAfter) is var delay && delay > LockRequest.OverdueAfter && !FollowsPause
+            ? 2 * delay
+            : TimeSpan.Zero;
 
     /// <summary>Whether a call is in time to take its offer, which needs one round trip.</summary>
     public bool MayTakeOffer(AcquireCall call)
@@ -34,8 +36,9 @@ internal readonly record struct CallArrival(long Now, bool FollowsPause)
 
     /// <summary>How long a call has taken to arrive; zero if it does not say when it was sent. A call from the future
     /// counts too, because the caller's clock could hide a delay.</summary>
-    private TimeSpan DelayOf(AcquireCall call) => call.AskedAt == 0
+    private TimeSpan DelayOf(AcquireCall call, TimeSpan excluded = default) => call.AskedAt == 0
         ? TimeSpan.Zero
         : TimeSpan.FromMicroseconds(Math.Min(
-            Math.Abs((double)Now - call.AskedAt - call.WaitedFor.TotalMicroseconds), LongestDelay.TotalMicroseconds));
+            Math.Abs((double)Now - call.AskedAt - call.WaitedFor.TotalMicroseconds - excluded.TotalMicroseconds),
+            LongestDelay.TotalMicroseconds));
 }

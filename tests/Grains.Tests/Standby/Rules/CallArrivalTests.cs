@@ -25,6 +25,18 @@ public sealed class CallArrivalTests
     }
 
     [Theory]
+    [InlineData(1.1, 1, 0)]
+    [InlineData(3.5, 1, 5)]
+    public void Read_OfAResentCall_IsOverdueButNotSlowBecauseOfTheSilence(double age, double resentAfter, double result)
+    {
+        var call = new AcquireCall { AskedAt = Ago(age), ResentAfter = TimeSpan.FromSeconds(resentAfter) };
+
+        var request = Read(call, wasPaused: false);
+
+        Assert.Equal((true, TimeSpan.FromSeconds(result)), (request.IsOverdue, request.RoundTrip));
+    }
+
+    [Theory]
     [InlineData(0.9, 0, false, true)]
     [InlineData(1.2, 0.01, false, false)]
     [InlineData(1.2, 1.2, false, true)]
