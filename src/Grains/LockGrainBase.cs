@@ -74,6 +74,13 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             request = request with { Standby = _silo.StandbyKind };
         }
 
+        if (request is { AlwaysConfirms: true, RoundTrip.Ticks: > 0 } && request.Hold < LockRequest.OverdueAfter
+            && Actor.Read(static machine => machine.AwaitsRestore))
+        {
+            // A standby's first call finds the key unloaded. The wait of a slow caller may be over before it can poll.
+            request = request with { Hold = LockRequest.OverdueAfter };
+        }
+
         return ActorAcquire.RunAsync(Actor, request, call.Ask, _silo);
     }
 

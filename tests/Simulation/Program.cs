@@ -45,8 +45,8 @@ internal static class Program
         var seeds = Seeds.Parse(args[^1]);
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
-            : args is ["slow", var scenario, _]
-                ? SlowCallSimulation.RunAsync(Enum.Parse<SlowCallScenario>(scenario), seeds)
+            : args is ["slow", var scenario, var route, _] ? SlowCallSimulation.RunAsync(
+                Enum.Parse<SlowCallScenario>(scenario), Enum.Parse<SlowCallRoute>(route), seeds)
             : seeds.First >= RestoreSimulation.FirstSeed ? RunRestoringAsync(seeds)
             : seeds.First >= RoutingSimulation.FirstSeed ? RunRoutingAsync(seeds)
             : seeds.First >= UnroutedSettings.FirstSeed ? UnroutedReport.RunAsync(seeds, listsAll: args is ["all", _])

@@ -5,29 +5,29 @@ using LockActors.TestKit;
 namespace LockActors.Simulation.SlowCalls;
 
 /// <summary>A healthy lease store that takes a few milliseconds for each call.</summary>
-internal sealed class DistantStore(Node silo) : ILeaseStore
+internal sealed class DistantStore(Node silo, SharedLeaseStore store) : ILeaseStore
 {
     private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(5);
-
-    private readonly SharedLeaseStore _store = new(silo);
 
     public bool IsDurable => true;
 
     public bool RecordsHolders => true;
 
+    public required bool PlacesUnseen { get; init; }
+
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
-        DelayAsync(_store.PlaceAsync(key, effect));
+        DelayAsync(store.PlaceAsync(key, effect));
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) =>
-        DelayAsync(_store.ReplaceAsync(key, effect));
+        DelayAsync(store.ReplaceAsync(key, effect));
 
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
-        DelayAsync(_store.ExtendAsync(key, effect));
+        DelayAsync(store.ExtendAsync(key, effect));
 
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
-        DelayAsync(_store.RemoveAsync(key, effect));
+        DelayAsync(store.RemoveAsync(key, effect));
 
-    public ValueTask<StoredState> LoadAsync(LockKey key) => DelayAsync(_store.LoadAsync(key));
+    public ValueTask<StoredState> LoadAsync(LockKey key) => DelayAsync(store.LoadAsync(key));
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
 

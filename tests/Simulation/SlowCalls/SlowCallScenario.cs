@@ -15,6 +15,9 @@ public enum SlowCallScenario
     /// <summary>It joins another client's read lock or semaphore.</summary>
     Joining,
 
+    /// <summary>It joins a read lock or semaphore at a standby that has yet to load it.</summary>
+    JoiningAfterFailover,
+
     /// <summary>It upgrades its read lock.</summary>
     Upgrade,
 

@@ -4,8 +4,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Simulation.SlowCalls;
 
-/// <summary>Every call of one client takes seconds, as behind a slow call filter or under overload. Nothing fails, so
-/// its acquires must succeed. If it exits, it must block the lock only for a bounded time.</summary>
+/// <summary>Every call of one client takes seconds, as behind a slow call filter or under overload. Its acquires must
+/// succeed, at the grain and at its standby. If it exits, it must block the lock only for a bounded time.</summary>
 internal sealed class SlowCallSimulation
 {
     private static readonly LockLimits Limits = LockLimits.Default;
@@ -15,7 +15,7 @@ internal sealed class SlowCallSimulation
     private readonly SlowCallScenario _scenario;
     private readonly Random _productRandom;
     private readonly Simulator _simulator;
-    private readonly SlowSilo _silo;
+    private readonly SlowCluster _cluster;
     private readonly Node _slowNode;
     private readonly LockClient _slow;
     private readonly LockClient _fast;
@@ -23,12 +23,12 @@ internal sealed class SlowCallSimulation
     private readonly TimeSpan _answerDelay;
     private readonly AcquireOptions _options;
 
-    public SlowCallSimulation(SlowCallScenario scenario, int seed)
+    public SlowCallSimulation(SlowCallScenario scenario, SlowCallRoute route, int seed)
     {
         _scenario = scenario;
         SharedRandom.Seed(_productRandom = new(seed));
         _simulator = new(seed);
-        _silo = new(_simulator);
+        _cluster = new(_simulator, route);
         var isSkewed = scenario == SlowCallScenario.ExitWithSkewedClock;
         _callDelay = TimeSpan.FromSeconds(isSkewed ? 0 : Any(0.6, 1.2, 2.2, 3.5));
         _answerDelay = _callDelay.TotalSeconds < 2 ? Any(TimeSpan.Zero, _callDelay) : TimeSpan.Zero;
@@ -38,7 +38,8 @@ internal sealed class SlowCallSimulation
         var mode = scenario switch
         {
             SlowCallScenario.Reentry => LockMode.Exclusive,
-            SlowCallScenario.Joining => Any(LockMode.Shared, LockMode.Semaphore),
+            SlowCallScenario.Joining or SlowCallScenario.JoiningAfterFailover =>
+                Any(LockMode.Shared, LockMode.Semaphore),
             SlowCallScenario.Upgrade or SlowCallScenario.UpgradeBesideReader => LockMode.Upgradeable,
             _ => Any(Enum.GetValues<LockMode>()),
         };
@@ -48,21 +49,23 @@ internal sealed class SlowCallSimulation
             Mode = mode,
             Limit = mode == LockMode.Semaphore ? 2 : 0,
             ReentrancyScope = hasScope ? Some.Scope("a") : default,
-            Wait = Any(TimeSpan.Zero, TimeSpan.FromSeconds(1), Patience),
+
+            // A short wait may end while the silo is silent.
+            Wait = route == SlowCallRoute.Failover ? Patience : Any(TimeSpan.Zero, TimeSpan.FromSeconds(1), Patience),
         };
     }
 
     /// <summary>Runs seeds, and prints each failure. For a process after <see cref="QuietPool.Narrow"/>.</summary>
     /// <returns>The exit code.</returns>
-    public static async Task<int> RunAsync(SlowCallScenario scenario, Seeds seeds)
+    public static async Task<int> RunAsync(SlowCallScenario scenario, SlowCallRoute route, Seeds seeds)
     {
         var failures = 0;
         for (var seed = seeds.First; seed <= seeds.Last; seed++)
         {
-            var run = new SlowCallSimulation(scenario, seed);
+            var run = new SlowCallSimulation(scenario, route, seed);
             if (await run.FindFailureAsync() is { } failure)
             {
-                Console.WriteLine($"slow {scenario} {seed}, {run}: {failure.Message}");
+                Console.WriteLine($"slow {scenario} {route} {seed}, {run}: {failure.Message}");
                 failures++;
             }
         }
@@ -82,6 +85,7 @@ internal sealed class SlowCallSimulation
             SlowCallScenario.HeldLock => WaitForHeldLockAsync(),
             SlowCallScenario.Reentry => HoldBesideAsync(_slow),
             SlowCallScenario.Joining => HoldBesideAsync(_fast),
+            SlowCallScenario.JoiningAfterFailover => JoinAfterFailoverAsync(),
             SlowCallScenario.Upgrade => UpgradeAsync(),
             SlowCallScenario.UpgradeBesideReader => UpgradeBesideReaderAsync(),
             _ => ExitAsync(),
@@ -92,7 +96,8 @@ internal sealed class SlowCallSimulation
             return !run.IsCompleted && _simulator.RunNext(10 * Patience);
         });
         return run.IsCompleted
-            ? run.Exception?.InnerException ?? _silo.Errors.FirstOrDefault()
+            ? run.Exception?.InnerException ?? _cluster.Errors.FirstOrDefault()
+                ?? (_cluster.HasWithdrawnGrant ? new TimeoutException("the standby has withdrawn its grant") : null)
             : new TimeoutException("the run does not end");
     }
 
@@ -108,6 +113,14 @@ internal sealed class SlowCallSimulation
     private async Task HoldBesideAsync(LockClient other)
     {
         await using var first = await other.AcquireAsync(Some.Key, _options);
+        await HoldAndReleaseAsync(AcquireAsync(_options));
+    }
+
+    private async Task JoinAfterFailoverAsync()
+    {
+        await using var first = await _fast.AcquireAsync(Some.Key, _options);
+        _cluster.FailOverAfter(TimeSpan.Zero);
+        await DelayAsync(SlowCluster.Survey);
         await HoldAndReleaseAsync(AcquireAsync(_options));
     }
 
@@ -146,7 +159,7 @@ internal sealed class SlowCallSimulation
 
         await using var next = await _fast.AcquireAsync(Some.Key, new() { Wait = Patience });
 
-        var lastCall = _silo.LastServedAt[_slowNode];
+        var lastCall = _cluster.LastServedAt[_slowNode];
         var due = (isSkewed ? releasedAt : lastCall + Limits.LivenessWindow) + Limits.ConfirmWindow + Slack;
         Assert.True(
             _simulator.Now <= due || _simulator.Now <= releasedAt + Slack,
@@ -164,12 +177,12 @@ internal sealed class SlowCallSimulation
 
     private Task<ILockHandle> AcquireAsync(AcquireOptions options) => _slow.AcquireAsync(Some.Key, options).AsTask();
 
-    private Task DelayAsync(TimeSpan span) => Task.Delay(span, _silo.Node);
+    private Task DelayAsync(TimeSpan span) => Task.Delay(span, _cluster.Node);
 
     private Node NewNode(string name, TimeSpan clockError) => new(_simulator, _simulator.NewClock(0, clockError), name);
 
     private LockClient Connect(Node node, TimeSpan callDelay, TimeSpan answerDelay) => new(
-        new OrleansLockService(_silo.Connect(node, callDelay, answerDelay), null, node),
+        new OrleansLockService(_cluster.Connect(node, callDelay, answerDelay), null, node),
         new() { MaxLocalHandoffs = 0, Acquire = new() { DetectDeadlocks = false } },
         node);
 

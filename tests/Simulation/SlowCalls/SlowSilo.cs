@@ -2,28 +2,29 @@ using System.Collections.Immutable;
 using System.Net;
 using LockActors.Contracts;
 using LockActors.Grains;
-using LockActors.Simulation.Unrouted;
+using LockActors.Simulation.Standby;
+using LockActors.TestKit;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
 namespace LockActors.Simulation.SlowCalls;
 
-/// <summary>One of the two silos of a healthy cluster, which serves every call after the same delay.</summary>
+/// <summary>One of the two silos of a <see cref="SlowCluster"/>.</summary>
 internal sealed class SlowSilo : IActivationHost, ILocalSiloDetails, IServiceProvider, IClusterMembershipService
 {
-    private static readonly TimeSpan Network = TimeSpan.FromMilliseconds(1);
-
-    private readonly Simulator _simulator;
+    private readonly bool _isStandby;
     private readonly List<Task> _work = [];
     private Activation? _activation;
 
-    public SlowSilo(Simulator simulator)
+    public SlowSilo(Simulator simulator, SharedLeaseStore store, bool placesUnseen, bool isStandby)
     {
-        _simulator = simulator;
+        _isStandby = isStandby;
+        SiloAddress = AddressOf(isStandby ? 2 : 1);
         Node = new(simulator, simulator.NewClock(0, TimeSpan.Zero), Name);
         var grain = Reference.To<ILockGrain>(static _ => throw new NotSupportedException());
+        var distant = new DistantStore(Node, store) { PlacesUnseen = placesUnseen };
         Services = new LockGrainServices(
-            Options.Create(new LockGrainOptions { Store = new DistantStore(Node) }),
+            Options.Create(new LockGrainOptions { Store = distant }),
             Options.Create(new ClusterOptions()),
             GrainRuntime.For(GrainFactory.For(grain, static observer => observer)),
             this,
@@ -36,9 +37,6 @@ internal sealed class SlowSilo : IActivationHost, ILocalSiloDetails, IServicePro
 
     public LockGrainServices Services { get; }
 
-    /// <summary>When the grain got the latest call of each client.</summary>
-    public Dictionary<Node, TimeSpan> LastServedAt { get; } = [];
-
     /// <summary>The failures of the runtime's work.</summary>
     public IEnumerable<Exception> Errors => _work.Select(static work => work.Exception).OfType<Exception>();
 
@@ -48,7 +46,7 @@ internal sealed class SlowSilo : IActivationHost, ILocalSiloDetails, IServicePro
 
     public string DnsHostName => "localhost";
 
-    public SiloAddress SiloAddress { get; } = AddressOf(1);
+    public SiloAddress SiloAddress { get; }
 
     public SiloAddress GatewayAddress => SiloAddress;
 
@@ -69,35 +67,20 @@ internal sealed class SlowSilo : IActivationHost, ILocalSiloDetails, IServicePro
 
     public void Leave(Activation activation, SiloAddress? target, Luggage luggage) => _activation = null;
 
-    /// <summary>Connects a client whose calls take one time to arrive, and another to be answered.</summary>
-    public IGrainFactory Connect(Node client, TimeSpan callDelay, TimeSpan answerDelay)
+    public async Task<object?> CallAsync(Reference.Call call)
     {
-        var grain = Reference.To<ILockGrain>(call =>
+        if (_isStandby)
         {
-            var sent = new SentCall(0, client, call, _simulator.Now);
-            var answer = new TaskCompletionSource<object?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _simulator.After(Network + callDelay, () => Watch(ServeAsync(sent, answer, answerDelay)));
-            return call.IsOneWay ? Task.FromResult<object?>(null) : answer.Task;
-        });
-        return GrainFactory.For(grain, observer => Reference.To<ILockObserver>(call =>
-        {
-            _simulator.After(Network, () => client.Run(() => Watch(call.OnAsync(observer))));
-            return Task.FromResult<object?>(null);
-        }));
-    }
+            return await call.OnAsync(new StandbyGrain(this));
+        }
 
-    private static SiloAddress AddressOf(int number) => SiloAddress.New(IPAddress.Loopback, number, number);
-
-    private async Task ServeAsync(SentCall call, TaskCompletionSource<object?> answer, TimeSpan answerDelay)
-    {
-        call.RestoreContext();
-        LastServedAt[call.From] = _simulator.Now;
         while (_activation is { IsLeaving: true } leaving)
         {
             await leaving.Deactivated;
         }
 
-        var result = await (_activation ??= new(this, null)).CallAsync(call.Call);
-        _simulator.After(Network + answerDelay, () => call.From.Run(() => answer.SetResult(result)));
+        return await (_activation ??= new(this, null)).CallAsync(call);
     }
+
+    private static SiloAddress AddressOf(int number) => SiloAddress.New(IPAddress.Loopback, number, number);
 }

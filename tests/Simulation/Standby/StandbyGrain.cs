@@ -7,7 +7,8 @@ namespace LockActors.Simulation.Standby;
 
 /// <summary>Serves the key from a silo's actor without the lock's grain, as <see cref="LockStandbyGrain"/> does.
 /// </summary>
-internal sealed class StandbyGrain(Silo silo) : LockGrainBase(StandbyContext.On(silo), silo.Services), IActorActivation
+internal sealed class StandbyGrain(IActivationHost silo)
+    : LockGrainBase(StandbyContext.On(silo), silo.Services), IActorActivation
 {
     public bool IsStandby => true;
 
