@@ -29,6 +29,13 @@ internal sealed class Attempt(Node process, LockMode mode, TimeSpan ttl, TimeSpa
     /// <summary>The last moment at which the holder could rely on the lock.</summary>
     public TimeSpan HeldUntil { get; set; }
 
+    /// <summary>The position of its grant among all grants and releases, several of which can have the same time.
+    /// </summary>
+    public int GrantOrder { get; set; }
+
+    /// <summary>The position of its release in the same order.</summary>
+    public int ReleaseOrder { get; set; } = int.MaxValue;
+
     /// <summary>When its last call completed, or its process was killed.</summary>
     public TimeSpan Ended { get; set; } = NotYet;
 

@@ -14,8 +14,8 @@ internal sealed class SharingChecker(SharingHistory history)
         foreach (var each in history.Attempts.Where(static each => each.Handle is not null))
         {
             var at = each.Answered;
-            var others = history.Attempts.FindAll(
-                other => other != each && other.Answered <= at && other.HeldUntil > at && IsProtected(other, at));
+            var others = history.Attempts.FindAll(other => other != each && other.Answered <= at && other.HeldUntil > at
+                && other.GrantOrder < each.ReleaseOrder && IsProtected(other, at));
             if (IsProtected(each, at) && Conflicts(each, others.FindAll(other => WasCounted(other, each))))
             {
                 yield return ("Exclusion", at, $"{each} was granted beside {string.Join(", ", others)}");

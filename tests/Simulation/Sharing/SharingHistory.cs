@@ -3,6 +3,8 @@ namespace LockActors.Simulation.Sharing;
 /// <summary>The calls and the faults of one run.</summary>
 internal sealed class SharingHistory
 {
+    private int _lastOrder;
+
     public List<Attempt> Attempts { get; } = [];
 
     public List<TimeSpan> Restarts { get; } = [];
@@ -19,6 +21,10 @@ internal sealed class SharingHistory
     public List<(TimeSpan From, TimeSpan Until, Node Process)> Outages { get; } = [];
 
     public Dictionary<Node, TimeSpan> Kills { get; } = [];
+
+    public void NoteGrant(Attempt attempt) => attempt.GrantOrder = ++_lastOrder;
+
+    public void NoteRelease(Attempt attempt) => attempt.ReleaseOrder = ++_lastOrder;
 
     public bool WasCutOff(Node process, TimeSpan from, TimeSpan until) =>
         Outages.Exists(outage => outage.Process == process && outage.From <= until && outage.Until >= from);

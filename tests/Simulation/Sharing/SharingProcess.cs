@@ -74,9 +74,11 @@ internal sealed class SharingProcess
         _run.Trail?.Add($"{attempt} is {(attempt.IsRefused ? "refused" : "granted")}");
         if (attempt.Handle is { } handle)
         {
+            _run.History.NoteGrant(attempt);
             _run.Holding.Add(attempt);
             await Task.Delay(simulator.Between(0, simulator.Chance(0.5) ? 2 : 12), Node);
             _run.Holding.Remove(attempt);
+            _run.History.NoteRelease(attempt);
             _run.Trail?.Add($"{attempt} releases, held: {handle.IsHeld}");
             await handle.DisposeAsync();
         }
