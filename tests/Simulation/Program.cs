@@ -11,12 +11,16 @@ namespace LockActors.Simulation;
 
 /// <summary>Runs a range of seeds of the simulation in a process whose thread pool has one thread, and names the
 /// first that fail. One seed alone tells what happened last. After the word "jobs", it simulates scheduled
-/// jobs, and after "slow" a <see cref="SlowCallScenario"/>. After the word "all", it does not stop at the fifth
-/// failure. Without arguments, it reads them from each line of its input, until a range fails.</summary>
+/// jobs, and after "slow" a <see cref="SlowCallScenario"/> on a <see cref="SlowCallRoute"/>. After the word "all", it
+/// does not stop at the fifth failure. Without arguments, it reads them from each line of its input, until a range
+/// fails.</summary>
 internal static class Program
 {
     /// <summary>The line that follows the report of a range from the input.</summary>
     public const string Passed = "passed";
+
+    /// <summary>The exit code for seeds that no simulation defines.</summary>
+    private const int UsageError = 64;
 
     /// <summary>The main thread waits, because the pool's only thread must not block on the input.</summary>
     public static int Main(string[] args)
@@ -42,7 +46,16 @@ internal static class Program
 
     private static Task<int> RunAsync(string[] args)
     {
-        var seeds = Seeds.Parse(args[^1]);
+        if (Seeds.TryParse(args[^1]) is not { } seeds)
+        {
+            return RefuseAsync(Seeds.WhyMalformed(args[^1]));
+        }
+
+        if (args is not ["jobs" or "slow", ..] && SeedRanges.WhyUndefined(seeds) is { } why)
+        {
+            return RefuseAsync(why);
+        }
+
         var first = seeds.First % SimulationRun.WithStandbys;
         return Task.Run(() => args is ["jobs", _] ? RunJobsAsync(seeds)
             : args is ["slow", var scenario, var route, _] ? SlowCallSimulation.RunAsync(
@@ -53,6 +66,12 @@ internal static class Program
             : first >= CatchUpSimulation.FirstSeed ? RunCatchUpAsync(seeds)
             : first >= SharingSimulation.FirstSeed ? RunSharingAsync(seeds)
             : RunAsync(seeds, mostFailures: args is ["all", _] ? seeds.Count : 5));
+    }
+
+    private static Task<int> RefuseAsync(string why)
+    {
+        Console.Error.WriteLine(why);
+        return Task.FromResult(UsageError);
     }
 
     private static async Task<int> RunCatchUpAsync(Seeds seeds)

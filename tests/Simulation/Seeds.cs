@@ -15,12 +15,16 @@ internal readonly record struct Seeds(int First, int Last)
     public static Seeds AskedForOr(string range) => Parse(Environment.GetEnvironmentVariable(Variable) ?? range);
 
     /// <summary>FROM-TO or one seed.</summary>
-    public static Seeds Parse(string range)
-    {
-        var ends = range.Split('-');
-        return new Seeds(
-            int.Parse(ends[0], CultureInfo.InvariantCulture), int.Parse(ends[^1], CultureInfo.InvariantCulture));
-    }
+    public static Seeds Parse(string range) => TryParse(range) ?? throw new FormatException(WhyMalformed(range));
+
+    /// <summary>FROM-TO or one seed; null for any other text.</summary>
+    public static Seeds? TryParse(string range) => range.Split('-') is { Length: <= 2 } ends
+        && int.TryParse(ends[0], CultureInfo.InvariantCulture, out var first)
+        && int.TryParse(ends[^1], CultureInfo.InvariantCulture, out var last) && first <= last
+            ? new Seeds(first, last)
+            : null;
+
+    public static string WhyMalformed(string range) => $"'{range}' is neither a seed nor a range FROM-TO.";
 
     /// <summary>How to run one again.</summary>
     public static string Repeat(int seed) => $"reproduce with seed={seed} ({Variable}={seed})";

@@ -91,7 +91,7 @@ internal sealed class SimulationRun
             Faults = _storm = Faults with { StoreFaults = 0.3, LateChanges = 0.1, Restarts = 0, Outsiders = 0 };
         }
 
-        var losesData = seed is > FirstWithDataLoss and <= FirstWithReaders && !isHealthy;
+        var losesData = IsInDataLossRange(seed) && !isHealthy;
         if (losesData)
         {
             // Only the activation still knows a lease that the store lost, so the activation must survive.
@@ -195,6 +195,11 @@ internal sealed class SimulationRun
         $"{(_cluster is null ? "in process" : "cluster")}, at {Simulator.Now}, {_storm}, moves {_moves:0.00}, "
         + $"twins {_twins:0.00}, cancels {Cancels:0.00}, {nameof(AnswersAtOnce)} {AnswersAtOnce}, "
         + (_saving?.ToString() ?? _sequence?.ToString() ?? $"{_mode} {Shares:0.00}");
+
+    /// <summary>Whether <see cref="WithStandbys"/> may be added to a seed. The store of this world has no grace period,
+    /// and its standbys no <c>DataLossGuard</c>, so a lease that only one activation knows would be granted again.
+    /// </summary>
+    public static bool ModelsStandbysIn(int seed) => seed is > 0 and <= FirstHealthy && !IsInDataLossRange(seed);
 
     /// <summary>Runs to the end. For a process after <see cref="QuietPool.Narrow"/>.</summary>
     public async Task RunAsync()
@@ -331,6 +336,9 @@ internal sealed class SimulationRun
             cluster.FallSilent(Simulator.Between(0.5, 10));
         }
     }
+
+    private static bool IsInDataLossRange(int seed) =>
+        seed % WithMoreFaults is > FirstWithDataLoss and <= FirstWithReaders;
 
     private void Heal()
     {
