@@ -133,6 +133,8 @@ internal sealed record ServerStatus
         { ReadOnly: true } => "refuses writes: it is a replica",
         { Votes: false, CatchingUp: true } =>
             "is catching up, and votes as soon as it has the leases of the other masters",
+        { Votes: false, VotesIn: { } left } when Cluster?.Store == "redis" =>
+            $"answers, and grants no lock for about {DurationText.Show(left)}: it may have lost leases",
         { Votes: false, VotesIn: { } left } => $"answers, and votes in {DurationText.Show(left)}: it has just started",
         { Votes: false } => "answers, and does not vote",
         _ when Reasons?.GetValueOrDefault("store")?.Contains($"{master.EndPoint}: ", StringComparison.Ordinal) is true

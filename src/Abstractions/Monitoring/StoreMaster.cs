@@ -36,10 +36,17 @@ public sealed record StoreMaster
 
     /// <summary>Explains why a recently restarted master cannot vote, in the same words wherever it is
     /// reported.</summary>
-    internal static string DescribeYoung(string endPoint, TimeSpan votesIn)
+    internal static string DescribeYoung(string endPoint, TimeSpan votesIn) =>
+        $"{endPoint} started recently and may have lost leases, so it votes in {Show(votesIn)}";
+
+    /// <summary>Explains why a single Redis grants nothing. Silos may prolong its grace period, or end that early.
+    /// </summary>
+    internal static string DescribeGracePeriod(string endPoint, TimeSpan left) =>
+        $"{endPoint} restarted or failed over and may have lost leases, so it grants no lock for about {Show(left)}";
+
+    private static string Show(TimeSpan duration)
     {
-        var left = TimeSpan.FromSeconds(Math.Ceiling(votesIn.TotalSeconds));
-        return $"{endPoint} started recently and may have lost leases, so it votes in "
-            + $"{(int)left.TotalMinutes} min {left.Seconds} s";
+        var rounded = TimeSpan.FromSeconds(Math.Ceiling(duration.TotalSeconds));
+        return $"{(int)rounded.TotalMinutes} min {rounded.Seconds} s";
     }
 }

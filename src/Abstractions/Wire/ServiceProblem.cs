@@ -12,4 +12,8 @@ public sealed record ServiceProblem
 
     /// <summary>A human-readable description of the problem.</summary>
     public required string Reason { get; init; }
+
+    /// <summary>For a finding of the store check, the id of its log event, which never changes. Otherwise null.
+    /// </summary>
+    public int? EventId { get; init; }
 }

@@ -40,13 +40,14 @@ internal sealed class ServiceProblemFinder(
         // A failing store check already names its masters.
         var masters = found.Any(static problem => problem.Check == LockServerHealthChecks.Store)
             ? [] : cluster?.Masters ?? [];
+        Func<StoreMaster, string> why = cluster?.Store is "redis" or "file" ? WhyNoGrants : WhyNoVote;
         return
         [
             .. found,
-            .. Silos(cluster?.Members ?? []).Select(static why => Problem("silo", why)),
-            .. masters.Where(static master => !master.Votes).Select(static master => Problem("master", Why(master))),
+            .. Silos(cluster?.Members ?? []).Select(static reason => Problem("silo", reason)),
+            .. masters.Where(static master => !master.Votes).Select(master => Problem("master", why(master))),
             .. (cluster?.Findings ?? []).Where(static finding => finding.IsProblem())
-                .Select(static finding => Problem(finding.Subject, finding.Message)),
+                .Select(static finding => Problem(finding.Subject, finding.Message) with { EventId = finding.EventId }),
         ];
     }
 
@@ -79,7 +80,16 @@ internal sealed class ServiceProblemFinder(
             $"{member.Name} ({member.Address}) {state}. {MemberAdvice.For(member)}";
     }
 
-    private static string Why(StoreMaster master) => master switch
+    /// <summary>Describes the only server of a store, which has no quorum to vote in.</summary>
+    private static string WhyNoGrants(StoreMaster server) => server switch
+    {
+        { Up: false } => $"{server.EndPoint} does not answer",
+        { ReadOnly: true } => $"{server.EndPoint} refuses writes, because it is a replica",
+        { VotesIn: { } left } => StoreMaster.DescribeGracePeriod(server.EndPoint, left),
+        _ => $"{server.EndPoint} grants no lock",
+    };
+
+    private static string WhyNoVote(StoreMaster master) => master switch
     {
         { Up: false } => $"{master.EndPoint} does not answer, so it has no vote",
         { ReadOnly: true } => $"{master.EndPoint} refuses writes, because it is a replica, so it has no vote",

@@ -101,6 +101,19 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public void Describe_OfASingleRedisInItsGracePeriod_SpeaksOfGrantsAndNotOfVotes()
+    {
+        StoreMaster master = new() { EndPoint = "r1", Up = true, VotesIn = TimeSpan.FromSeconds(3) };
+        var status = new ServerStatus
+        {
+            Server = "http://a",
+            Cluster = new LockCluster { Store = "redis", Members = [], Masters = [master] },
+        };
+
+        Assert.EndsWith("r1 answers, and grants no lock for about 3.0s: it may have lost leases", status.Describe());
+    }
+
+    [Fact]
     public void Describe_OfACluster_TellsSilosAndMastersInWords()
     {
         var status = new ServerStatus

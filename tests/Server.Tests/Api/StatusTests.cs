@@ -74,6 +74,24 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public async Task Status_OfASingleRedis_SpeaksOfGrantsAndNotOfVotes()
+    {
+        using var local = new LocalLockService();
+        var cluster = Troubled with { Members = [], Store = "redis", Masters = [.. Troubled.Masters.Take(4)] };
+        await using var server = await RunningServer.StartAsync(
+            local, services: services => services.AddSingleton<ILockMonitor>(new FixedCluster(local, cluster)));
+
+        Assert.Equal(
+            [
+                "master: redis-2:6379 does not answer",
+                "master: redis-3:6379 refuses writes, because it is a replica",
+                "master: redis-4:6379 restarted or failed over and may have lost leases, so it grants no lock for "
+                    + "about 1 min 35 s",
+            ],
+            await ProblemsAsync(server));
+    }
+
+    [Fact]
     public async Task Status_OfAStoreThatFails_SaysItInTheWordsOfItsCheck()
     {
         const string Cause = "1 of 4 masters may vote, and 3 must; redis-2:6379: no answer in 500ms";

@@ -93,6 +93,38 @@ public sealed class ProblemsTests(Browser browser)
     }
 
     [ChromiumFact]
+    public async Task Overview_InAProlongedGracePeriod_DoesNotClaimThatNoLockWasLost()
+    {
+        const string Losses = "[aria-label='Losses, last 5 minutes']";
+        using var local = new LocalLockService();
+        var well = new LockCluster { Members = [], Store = "redis" };
+        var cluster = new FixedCluster(local, well with
+        {
+            Masters = [new() { EndPoint = "redis:6379", Up = true, VotesIn = TimeSpan.FromSeconds(3) }],
+            Findings =
+            [
+                new() { Subject = "failover", Level = StoreFindingLevel.Warning, Message = "X", EventId = 1037 },
+            ],
+        });
+        var clock = new SimClock();
+        await using var server = await RunningServer.StartAsync(local, services: services => services
+            .AddSingleton<ILockMonitor>(cluster).AddSingleton<TimeProvider>(clock));
+        await using var open = await OpenPage.NewAsync(browser, server.Address, inOwnWindow: true);
+        await open.Page.Clock.InstallAsync();
+        await open.GoAsync("#/");
+
+        await open.Expect("#problems li").ToHaveCountAsync(2);
+        await open.Expect($"{Losses} .small").ToHaveTextAsync("0 expired, unknown number lost, 0 revoked in total");
+        await open.Expect($"{Losses} b").ToHaveTextAsync("–");
+        await open.Expect("#problems").Not.ToContainTextAsync("vote");
+        cluster.Cluster = well;
+        clock.Advance(10);
+        await open.Page.Clock.FastForwardAsync(Refresh);
+        await open.Expect($"{Losses} .small").ToHaveTextAsync("0 expired, 0 lost, 0 revoked in total");
+        open.HasNoComplaints();
+    }
+
+    [ChromiumFact]
     public async Task Banner_OfAServiceThatWorks_IsNotThere_NorForAKeyWithPrefixes()
     {
         var keys = new Keys();

@@ -10,6 +10,7 @@ import { listen } from "./live.js";
 import { problemsBanner } from "./problems.js";
 
 const REFRESH = 2000;
+const GRACE_PERIOD_PROLONGED = 1037;
 const LOSSES = ["expired", "lost", "revoked"];
 const FAILURES = [["timedOut", "timed out"], ["cancelled", "cancelled"], ["dropped", "dropped"], ["rejected", "rejected"]];
 
@@ -27,8 +28,13 @@ export function overviewPage(main) {
   const failures = h("span", { class: "muted small", id: "failures" });
   const stop = new AbortController();
   const attention = attentionCard(stop.signal);
+  let hasUncountedLosses = false;
   main.append(
-    problemsBanner(stop.signal),
+    problemsBanner(stop.signal, problems => {
+      hasUncountedLosses = problems.some(problem => problem.eventId === GRACE_PERIOD_PROLONGED);
+      const known = last("v1/overview");
+      if (known) paint(known);
+    }),
     h("div", { class: "head" }, h("h1", {}, "Overview"), h("span", { class: "end" }, since)),
     h("div", { class: "grid tiles" }, Object.values(tiles).map(each => each.element)),
     recentContentionCard(stop.signal),
@@ -61,8 +67,9 @@ export function overviewPage(main) {
       ? `p99 wait ${span(overview.wait.p99Ms)}` : "p99 wait: no samples");
     tiles.rate.set(number(overview.grantsPerSecond), `${number(overview.grants)} in total`);
     const lately = overview.points.reduce((sum, point) => sum + point.losses, 0);
-    tiles.losses.set(number(lately));
-    LOSSES.forEach((kind, at) => text(losses[at], `${number(overview.losses[kind])} ${kind}`));
+    tiles.losses.set(hasUncountedLosses && lately === 0 ? "–" : number(lately));
+    LOSSES.forEach((kind, at) => text(losses[at],
+      `${hasUncountedLosses && kind === "lost" ? "unknown number" : number(overview.losses[kind])} ${kind}`));
     if (!losses[0].isConnected) tiles.losses.fill(losses[0], ", ", losses[1], ", ", losses[2], " in total");
     text(failures, `failed requests in total: ${FAILURES.map(([kind, name]) =>
       `${number(overview.failures[kind])} ${name}`).join(", ")}`);

@@ -9,7 +9,7 @@ const REFRESH = 5000;
 // Countdowns and measurements do not make a problem another one.
 const nameOf = problem => `${problem.check}: ${problem.reason.replace(/\b[\d.]+ (min|s|ms|MB)\b|rose by \d+/g, "")}`;
 
-export function problemsBanner(signal) {
+export function problemsBanner(signal, onProblems) {
   const title = h("h2");
   const list = h("ul", { class: "list" });
   const hide = h("button", { type: "button", class: "quiet" }, "Hide");
@@ -24,6 +24,7 @@ export function problemsBanner(signal) {
     const now = JSON.stringify(problems);
     if (now === shown) return;
     shown = now;
+    onProblems(problems);
     text(title, plural(problems.length, "problem"));
     replace(list, problems.map(problem => h("li", {}, h("b", {}, problem.check), " ", problem.reason)));
   };
