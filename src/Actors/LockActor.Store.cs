@@ -155,6 +155,12 @@ public sealed partial class LockActor
         {
             // The cause of an earlier failure is kept, because a caller may be about to read it.
             _loaded = null;
+            if (_table.Coordinator is { } coordinator)
+            {
+                var followsMigration = _machine.UnloadedLeaseUntil > now.Monotonic;
+                _outdatedGuard.OnLoaded(Key, found.Leases, followsMigration, coordinator);
+            }
+
             return _machine.StoreLoaded(found.Leases, found.Fence, now);
         }
 

@@ -6,9 +6,9 @@ namespace LockActors.Actors;
 /// ended that lease and granted a later one, which the data loss has hidden. The current holders are still served.
 /// </summary>
 /// <remarks>The lease admits no holder until the other silos have restored theirs, which replace it if they are later.
-/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, from migration
-/// state, or by another silo stays closed until a holder renews it. A new holder would otherwise get a token below that
-/// of the later lease.</remarks>
+/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, by another
+/// silo, or from migration state that no load has confirmed stays closed until a holder renews it. A new holder would
+/// otherwise get a token below that of the later lease.</remarks>
 internal struct OutdatedLeaseGuard
 {
     private static readonly StoreReply Refusal = StoreReply.Unanswered(
@@ -19,20 +19,39 @@ internal struct OutdatedLeaseGuard
     /// <summary>The fencing token of a lease that stays closed until it is renewed.</summary>
     private FencingToken _unproven;
 
+    private MigratedLoad? _migratedLoad;
+
     public void OnStoreCall(IRestoreCoordinator coordinator) => _extensionsAtCall = coordinator.EndedExtensions;
+
+    /// <summary>Notes the result of a load. The first one after a migration proves the lease to be current, as a write
+    /// would, unless a data loss has preceded it.</summary>
+    public void OnLoaded(LockKey key, RestoredLease[] leases, bool followsMigration, IRestoreCoordinator coordinator)
+    {
+        var settledLosses = coordinator.SettledLosses;
+        if (leases is not [{ MayHaveEnded: false, Token: var token }, ..]
+            || OverlapsExtension(coordinator) || coordinator.PredatesRecentLoss(token))
+        {
+            _migratedLoad = null;
+        }
+        else if (followsMigration)
+        {
+            _migratedLoad = new(token, coordinator.MayBeRestoredAsync(key, settledLosses).AsTask().Observed());
+        }
+    }
 
     /// <summary>Checks the reply that the store has extended a lease.</summary>
     public StoreReply Check(in StoreReply done, in LeaseExtension write, ActorTable table)
     {
         var coordinator = table.Coordinator!;
-        var mayMeetLaterLease = coordinator.IsExtending || coordinator.EndedExtensions != _extensionsAtCall;
+        var mayMeetLaterLease = OverlapsExtension(coordinator);
         var followsLoss = mayMeetLaterLease || write.IsRestore;
+        var isUnconfirmedClaim = write.IsClaim && !(write.IsRestore && _migratedLoad?.Confirms(write.Token) == true);
         if (write.ServesRenewal && !mayMeetLaterLease)
         {
             _unproven = default;
         }
-        else if ((followsLoss && (write.IsClaim || table.MayHaveMissedCallsSince(write.LastWrittenAt)))
-            || (write.IsClaim && coordinator.PredatesRecentLoss(write.Token)))
+        else if ((followsLoss && (isUnconfirmedClaim || table.MayHaveMissedCallsSince(write.LastWrittenAt)))
+            || (isUnconfirmedClaim && coordinator.PredatesRecentLoss(write.Token)))
         {
             _unproven = write.Token;
         }
@@ -43,5 +62,17 @@ internal struct OutdatedLeaseGuard
             (true, { ServesAcquire: true }) => Refusal,
             _ => done,
         };
+    }
+
+    /// <summary>Whether this silo has extended a grace period at any time since the store call began.</summary>
+    private readonly bool OverlapsExtension(IRestoreCoordinator coordinator) =>
+        coordinator.IsExtending || coordinator.EndedExtensions != _extensionsAtCall;
+
+    /// <param name="MayFollowLoss">The check for a loss that this silo had not noticed yet. No call waits for it.
+    /// </param>
+    private sealed record MigratedLoad(FencingToken Token, Task<bool> MayFollowLoss)
+    {
+        public bool Confirms(FencingToken token) =>
+            token == Token && MayFollowLoss is { IsCompletedSuccessfully: true, Result: false };
     }
 }

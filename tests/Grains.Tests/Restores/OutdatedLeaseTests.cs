@@ -27,7 +27,22 @@ public sealed class OutdatedLeaseTests : IDisposable
         };
     }
 
+    /// <summary>When the store loses its data, relative to the load that follows a migration.</summary>
+    public enum Loss
+    {
+        BeforeTheLoad,
+        UnnoticedAtTheLoad,
+        DuringTheLoad,
+        AfterTheLoad,
+        AfterTheLoadAndASilence,
+    }
+
     public static TheoryData<LockMode> Modes => [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore];
+
+    public static IEnumerable<object[]> ModesAndLosses =>
+        from mode in new[] { LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore }
+        from loss in Enum.GetValues<Loss>()
+        select new object[] { mode, loss };
 
     private LockActor Actor => _table.Get(Key);
 
@@ -106,6 +121,33 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
     }
 
+    /// <summary>In release 64e20ad1, a restart of Redis kept no caller from joining a lock that had migrated.</summary>
+    [Theory]
+    [MemberData(nameof(ModesAndLosses))]
+    public async Task MigratedLease_AdmitsHoldersAfterARestoreOnlyIfItWasLoadedBeforeTheLoss(LockMode mode, Loss loss)
+    {
+        await TryAsync(mode);
+        var left = await _table.LeaveAsync(Actor, default).Soon();
+        _clock.Advance(1);
+        _coordinator.IsExtending = loss == Loss.DuringTheLoad;
+        _coordinator.HasRecentLoss = loss == Loss.BeforeTheLoad;
+        _coordinator.HasUnnoticedLoss = loss == Loss.UnnoticedAtTheLoad;
+        Actor.TakeOver(left!);
+        await Actor.LoadAsync().Soon();
+        _coordinator.IsExtending = true;
+        _coordinator.HasRecentLoss = true;
+        if (loss == Loss.AfterTheLoadAndASilence)
+        {
+            _table.OnSilenceEnded();
+        }
+
+        Restore();
+        _coordinator.IsExtending = false;
+
+        var expected = loss == Loss.AfterTheLoad ? LockOutcome.Granted : LockOutcome.Unavailable;
+        Assert.Equal(expected, (await TryAsync(mode)).Outcome);
+    }
+
     [Fact]
     public async Task Write_DuringWhichAnExtensionBeginsAndEnds_AdmitsNoHolder()
     {
@@ -146,6 +188,8 @@ public sealed class OutdatedLeaseTests : IDisposable
 
         public bool HasRecentLoss { get; set; }
 
+        public bool HasUnnoticedLoss { get; set; }
+
         public int EndedExtensions => EndsExtensionsAllTheTime ? ++field : field;
 
         public bool PredatesRecentLoss(FencingToken token) => HasRecentLoss;
@@ -158,6 +202,6 @@ public sealed class OutdatedLeaseTests : IDisposable
 
         public void OnRestorerLost() => Assert.Fail("An invariant was violated.");
 
-        public ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) => new(false);
+        public ValueTask<bool> MayBeRestoredAsync(LockKey key, int settledLosses) => new(HasUnnoticedLoss);
     }
 }
