@@ -291,7 +291,7 @@ public sealed partial class LockMachine
         ReopenUncertainExpiries();
     }
 
-    /// <summary>Makes unknown holders of those that have expired here, if the journal may lack their renewals.
+    /// <summary>Counts the holders that have expired here as unknown, if the journal may lack their renewals.
     /// </summary>
     private void ReopenUncertainExpiries()
     {

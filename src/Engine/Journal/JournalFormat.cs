@@ -96,7 +96,7 @@ internal static class JournalFormat
         return holders.Values;
     }
 
-    /// <summary>Reads the last record of one holder, without parsing the others.</summary>
+    /// <summary>Reads the last record of one holder, without parsing the whole journal.</summary>
     /// <returns>Null if the holder has ended, or is not listed.</returns>
     public static HolderRecord? FindHolder(string text, LeaseId holder)
     {
