@@ -6,8 +6,8 @@ namespace LockActors.Actors;
 /// ended that lease and granted a later one, which the data loss has hidden. The current holders are still served.
 /// </summary>
 /// <remarks>The lease admits no holder until the other silos have restored theirs, which replace it if they are later.
-/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, by another
-/// silo, or from migration state that no load has confirmed stays closed until a holder renews it. A new holder would
+/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, by another silo,
+/// or from migration state that no load has confirmed stays closed until a holder renews it. A new holder would
 /// otherwise get a token below that of the later lease.</remarks>
 internal struct OutdatedLeaseGuard
 {

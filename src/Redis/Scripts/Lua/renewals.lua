@@ -40,7 +40,7 @@ local function lease_verbs()
     return grant == new_grant and holder ~= new_holder
   end
 
-  -- By how much the first token in the fence record exceeds that of an extension, if the extension depends on its epoch.
+  -- By how much the first token in the fence record exceeds that of an extension, or 0 if that names no epoch.
   -- A lease that was written again keeps its id and its epoch, and has a higher token.
   local function token_lead(known, text, epoch)
     if not epoch or epoch == ANY_EPOCH or not known or known == text then return 0 end
