@@ -69,6 +69,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("402001809")]
     [InlineData("402004852")]
     [InlineData("402805197")]
+    [InlineData("402950636")]
     [InlineData("403000001-403000050")]
     [InlineData("403025255")]
     [InlineData("403803159")]

@@ -38,6 +38,57 @@ public sealed class OutdatedRestoreTests
         Assert.Equal("0", await rig.Server.AskAsync("EXISTS lock:k"));
     }
 
+    /// <summary>A claim raises the fencing counter to the tokens that its activation has proposed in vain.</summary>
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Restore_OfALaterLease_ReplacesOutdatedReadersWithAHigherFencingCounter(LockMode later)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var grainStore = Store(rig);
+        var (grain, standby) = (rig.Activate(grainStore, Key), rig.Activate(Store(rig), Key));
+        var ended = (await grain.AcquireAsync(LockRequests.In(LockMode.Shared)).Soon()).Grant!;
+        Assert.Equal(ReleaseOutcome.Released, (await standby.ReleaseAsync(ended.LeaseId).Soon()).Outcome);
+        var held = (await standby.AcquireAsync(LockRequests.In(later)).Soon()).Grant!;
+        await rig.FlushAsync();
+        Assert.Equal(RenewOutcome.Renewed, (await grain.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
+        var claim = LeaseWrites.Of(1) with
+        {
+            Verb = StoreVerb.Extend,
+            Lease = (await grainStore.LoadAsync(Key)).Lease!.Lease,
+            Token = ended.Token,
+            Fence = new(held.Token.Value + 1),
+        };
+        Assert.Equal(StoreOutcome.Done, (await grainStore.ExtendAsync(Key, claim)).Outcome);
+
+        Assert.Equal(RenewOutcome.Renewed, (await standby.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(RenewOutcome.Lost, (await grain.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
+    }
+
+    [RedisFact]
+    public async Task Restore_OfAnUpgradeThatWasUndone_DoesNotReplaceItsReadLease()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var store = Store(rig);
+        var actor = rig.Activate(store, Key);
+        var reader = (await actor.AcquireAsync(LockRequests.In(LockMode.Upgradeable)).Soon()).Grant!;
+        await rig.FlushAsync();
+        Assert.Equal(RenewOutcome.Renewed, (await actor.RenewAsync(reader.LeaseId, reader.Ttl).Soon()).Outcome);
+        var upgrade = LeaseWrites.Of(1) with
+        {
+            Verb = StoreVerb.Extend,
+            Lease = reader.LeaseId,
+            Token = new(reader.Token.Value + 1),
+        };
+        var readers = (await store.LoadAsync(Key)).Lease!.Lease;
+        var undoing = upgrade with { Lease = readers, Token = reader.Token, Fence = upgrade.Token };
+        Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync(Key, undoing)).Outcome);
+
+        Assert.Equal(StoreOutcome.Refused, (await store.ExtendAsync(Key, upgrade)).Outcome);
+        Assert.Equal(readers, (await store.LoadAsync(Key)).Lease?.Lease);
+    }
+
     [RedisTheory]
     [InlineData(LockMode.Shared)]
     [InlineData(LockMode.Semaphore)]

@@ -51,7 +51,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             var found = Redis[key].Load(_run.Simulator.Now);
             var isOlder = found.Lease?.Token < effect.Token
                 && !(effect.Lease.IsOfGroup && found.Lease.Lease.IsSameGroup(effect.Lease))
-                && (found.Lease.Lease.IsOfSemaphore || found.Fence < effect.Token);
+                && (found.Lease.Lease.IsOfGroup || found.Fence < effect.Token);
             var reclaims = _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false };
             if (isOlder && reclaims)
             {

@@ -143,12 +143,14 @@ function shared_verbs()
   -- Deletes such leases if a lease with a later token is being restored, which proves that they ended.
   -- text: the fence record of that lease.
   -- old: a lease that is known to have ended before it, or empty. A process may have restored that from outdated
-  --   memory. A semaphore then takes new tokens, so only its first one counts, and its fence goes too.
+  --   memory, and raised its counter since. So only its first token counts, and its fence goes too. The counter
+  --   decides only for an upgrade of that very lease, because it shows whether the upgrade was undone.
   function verbs.drop_ended(lock, fence, text, old)
     local held = old ~= '' and redis.pcall('GET', lock)
     if is_shared_value(held) and string.find(held, old, 1, true) then
       local record, counter = read_fence(fence)
-      if (string.find(held, '^permits') and first_token(record) or counter) < first_token(text) then
+      local is_upgrade = string.sub(old, 1, 16) == string.sub(string.match(text, RECORD_LEASE), 1, 16)
+      if (not is_upgrade and first_token(record) or counter) < first_token(text) then
         redis.call('DEL', fence)
         return redis.call('DEL', lock)
       end
