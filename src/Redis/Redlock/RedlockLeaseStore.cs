@@ -318,6 +318,12 @@ internal sealed class RedlockLeaseStore
             return StoreReply.Done;
         }
 
+        if (!round.Read(static quorum => quorum.IsCertainlyRefused))
+        {
+            // A master that is down can decide the round before the voters have shown that the lease has ended.
+            await round.AllRepliesAsync().ConfigureAwait(false);
+        }
+
         return round.Read(static quorum => quorum.IsCertainlyRefused)
             ? StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence))
             : Unanswered(round);

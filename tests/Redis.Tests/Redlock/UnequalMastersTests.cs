@@ -1,3 +1,4 @@
+using LockActors.Engine;
 using LockActors.Redis.Redlock;
 using LockActors.TestKit;
 using static LockActors.Redis.VoterStatus;
@@ -34,6 +35,21 @@ public sealed class UnequalMastersTests
         var findings = await ((IHasMasterChecks)store).CheckMastersAsync(LockRequests.Patience);
 
         Assert.Contains("Repair those masters", findings[0].Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>The failure and the first refusal decide the round, but only the second refusal shows why.</summary>
+    [RedisFact]
+    public async Task Verification_OfAnEndedLeaseWhileOneMasterFails_IsRefused()
+    {
+        await using var rig = await RedisRig.StartBehindPathsAsync(3);
+        var store = rig.Store();
+        await rig.UntilEveryMasterVotesAsync(store);
+        await rig.Servers[0].AskAsync("ACL SETUSER default -@scripting");
+        rig.Paths[2].ScriptDelay = TimeSpan.FromMilliseconds(300);
+
+        var reply = await store.ExtendAsync("k", LeaseWrites.Of(1) with { Verb = StoreVerb.Extend, Ttl = default });
+
+        Assert.Equal(StoreRefusalKind.Absent, reply.Refusal.Kind);
     }
 
     [RedisFact]
