@@ -14,7 +14,7 @@ public sealed class WireTests
           8 Ask, 9 Scope, 10 Hold, 11 Holder, 12 Limit, 13 Permits,
           14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName, 18 Context, 19 IsExtra, 20 BacklogId, 21 BacklogCount,
           22 WaitedLocally, 23 CallerSilo, 24 CallingGrain, 25 TraceId, 26 AllowMixedLimits, 27 AskedAt, 29 OfferedAt,
-          30 RoundTrip
+          30 RoundTrip, 31 ResentAfter
         AcquireResult: 0 Outcome, 1 Grant, 2 Position, 3 Reason, 4 Field, 5 Message, 6 Details
         AwaitedView: 0 Key, 1 Request, 2 AskedAt
         BacklogView: 0 Process, 1 Count, 2 LongestWait
