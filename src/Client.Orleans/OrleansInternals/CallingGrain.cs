@@ -15,7 +15,7 @@ internal readonly struct CallingGrain(IGrainContext? grain)
         {
             var turn = new Task(() => _ = call.Value, TaskCreationOptions.RunContinuationsAsynchronously);
             grain.Scheduler.QueueTask(turn);
-            await turn.WaitAsync(TurnTimeout, TimeProvider.System)
+            await turn.WaitAsync(TurnTimeout, SystemClock.Of(grain.ActivationServices))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

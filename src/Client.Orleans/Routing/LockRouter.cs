@@ -107,15 +107,15 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         }
     }
 
-    /// <summary>Silence is a matter of real time, also in a test that controls the clock of its leases.</summary>
     private static LockRouter Create(IServiceProvider services)
     {
         var log = services.GetService<ILoggerFactory>()?.CreateLogger("LockActors.Client.Orleans");
-        var routes = new ClusterRoutes(services, TimeProvider.System, log);
-        return new(routes, TimeProvider.System, services.GetService<ColdStart>() ?? ColdStart.OfProcess, log)
+        var time = SystemClock.Of(services);
+        var routes = new ClusterRoutes(services, time, log);
+        return new(routes, time, services.GetService<ColdStart>() ?? ColdStart.OfProcess, log)
         {
             Contexts = services.GetService<IGrainContextAccessor>(),
-            Renewals = new(routes.References, TimeProvider.System),
+            Renewals = new(routes.References, time),
         };
     }
 

@@ -12,7 +12,7 @@ internal sealed class RestoreCoordinatorHost(IServiceProvider services)
     private RestoreCoordinator? _coordinator;
 
     /// <summary>The system's clock, also where a test controls the clock of its leases.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = SystemClock.Of(services);
 
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
         nameof(RestoreCoordinator), ServiceLifecycleStage.ApplicationServices, StartAsync, StopAsync);

@@ -1,7 +1,7 @@
 namespace LockActors.Grains;
 
 /// <summary>Tells other silos whether this one reaches its lease store.</summary>
-internal sealed class StoreReach(LockGrainServices silo)
+internal sealed class StoreReach(LockGrainServices silo, IServiceProvider services)
 {
     /// <summary>The timeout of a read. A read that takes longer counts as failed, so a store that is slow for all silos
     /// cuts none off.</summary>
@@ -26,7 +26,7 @@ internal sealed class StoreReach(LockGrainServices silo)
                 : BackgroundWork.Detach(() => Task.Run(ReadAsync)).Observed();
         }
 
-        await ((Task)read).WaitAsync(ReadTimeout, TimeProvider.System)
+        await ((Task)read).WaitAsync(ReadTimeout, SystemClock.Of(services))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return read.IsCompletedSuccessfully && await read.ConfigureAwait(false);
     }

@@ -9,15 +9,15 @@ internal sealed class CrashedSilos(IServiceProvider services)
     : ILifecycleParticipant<ISiloLifecycle>, ISiloStatusListener
 {
     private static readonly TimeSpan DirectoryRecovery = TimeSpan.FromSeconds(1);
-    private static readonly TimeProvider Time = TimeProvider.System;
 
+    private readonly TimeProvider _time = SystemClock.Of(services);
     private readonly ConcurrentDictionary<SiloAddress, bool> _active = new();
     private readonly ConcurrentDictionary<SiloAddress, TimeSpan> _blockedUntil = new();
     private TimeSpan _blockedFor;
     private LockGrainServices? _silo;
 
     public IEnumerable<SiloAddress> Blocked =>
-        _blockedUntil.Where(static one => Time.Monotonic() < one.Value).Select(static one => one.Key);
+        _blockedUntil.Where(one => _time.Monotonic() < one.Value).Select(static one => one.Key);
 
     /// <summary>Whether another silo cast the last vote against a dead one. A silo that shuts down casts it itself.
     /// </summary>
@@ -46,7 +46,7 @@ internal sealed class CrashedSilos(IServiceProvider services)
     private void Block(SiloAddress silo)
     {
         _blockedUntil.Keys.Except(Blocked).ToList().ForEach(past => _blockedUntil.TryRemove(past, out _));
-        _blockedUntil[silo] = Time.Monotonic() + _blockedFor;
+        _blockedUntil[silo] = _time.Monotonic() + _blockedFor;
         _silo?.Table.OnSiloFailed();
     }
 

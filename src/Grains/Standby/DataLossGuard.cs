@@ -18,7 +18,7 @@ internal sealed class DataLossGuard(IServiceProvider services)
     private int _settledLosses;
 
     /// <summary>The system clock, also where a test controls the clock of its leases.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = SystemClock.Of(services);
 
     public bool MayLackLeases => Volatile.Read(ref _settledLosses) != Volatile.Read(ref _losses);
 

@@ -9,7 +9,7 @@ internal sealed class IdleDeactivator(IGrainContext grain) : IDisposable
 
     private static readonly DeactivationReason Idle = new(DeactivationReasonCode.ActivationIdle, "It has no calls.");
 
-    private readonly ITimer _timer = BackgroundWork.Detach(() => TimeProvider.System.CreateTimer(
+    private readonly ITimer _timer = BackgroundWork.Detach(() => SystemClock.Of(grain.ActivationServices).CreateTimer(
         _ => BackgroundWork.Guard(() => grain.Deactivate(Idle), static _ => { }),
         null,
         IdleTime,

@@ -14,7 +14,7 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
         {
             // At most the caller's gateway is silent. A standby would split the queue of a grain that is migrating.
             await Task.WhenAll(inactive.Select(place => ActivateAsync(place.Key))).Observed()
-                .WaitAsync(ActivationTimeout, TimeProvider.System)
+                .WaitAsync(ActivationTimeout, peers.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             places = await ChooseSilosAsync(keys).ConfigureAwait(false);
         }

@@ -11,16 +11,20 @@ internal sealed class PeerSilos(
     RuntimePing runtimePing,
     StandbyReferences references,
     SiloComparer comparer,
-    CrashedSilos crashed) : IPeerPings
+    CrashedSilos crashed,
+    IServiceProvider services) : IPeerPings
 {
     private readonly ConcurrentDictionary<SiloAddress, bool> _mayServe = new();
     private SiloHealth? _health;
 
     public SiloAddress Self => silo.SiloAddress;
 
+    /// <inheritdoc cref="SystemClock"/>
+    public TimeProvider Time { get; } = SystemClock.Of(services);
+
     public ClusterFeatures Features => ClusterFeatures.Of(manifests.Current);
 
-    public SiloHealth Health => LazyInitializer.EnsureInitialized(ref _health, () => new(this, TimeProvider.System));
+    public SiloHealth Health => LazyInitializer.EnsureInitialized(ref _health, () => new(this, Time));
 
     public IEnumerable<SiloAddress> Members => membership.CurrentSnapshot.Members.Values
         .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(Self))

@@ -80,7 +80,7 @@ internal sealed class StandbyActors(
 
     private async Task WatchAsync()
     {
-        using var timer = new PeriodicTimer(Interval, TimeProvider.System);
+        using var timer = new PeriodicTimer(Interval, peers.Time);
         while (await timer.WaitForNextTickAsync(_stopping.Token).ConfigureAwait(false))
         {
             // A failure leaves the keys to the next attempt.
