@@ -44,7 +44,7 @@ public sealed partial class LockMachine
         }
         else if (RecordsHolders && granting.Request.IsReentrant)
         {
-            granting.IsListedAsUnconfirmed |= granting.Request.AlwaysConfirms && IsProvisional(granting, Now);
+            granting.IsListedAsUnconfirmed |= granting.ConfirmsItsHold(_limits, Now) && IsProvisional(granting, Now);
             var state = granting.IsListedAsUnconfirmed ? HoldState.Unconfirmed : HoldState.Held;
             write = write with { Journal = ScopeJournal.Write([(granting.Id, state)], write, Now) };
         }
@@ -113,9 +113,14 @@ public sealed partial class LockMachine
             _holders.Permits.CheckedLimit = asked.Limit;
             var holder = Admit(winner, _store.Since);
             OnLeaseWritten(effect);
-            if (winner.Request.AlwaysConfirms && !holder.Confirmed)
+            if ((winner.IsListedAsUnconfirmed || winner.ConfirmsItsHold(_limits, Now)) && !holder.Confirmed)
             {
                 Scope?.AwaitConfirmation(winner.Id, ConfirmDeadlineFor(winner.Delay));
+                if (!winner.Request.AlwaysConfirms)
+                {
+                    // The request has lost its proxy during the write, so the next renewal must correct the journal.
+                    Scope?.Confirm(winner.Id);
+                }
             }
 
             var validity = Earlier(effect.Ttl, winner.FirstValidity);
@@ -436,7 +441,7 @@ public sealed partial class LockMachine
             {
                 _queue.Remove(waiter);
                 var to = new RenewalRequest(waiter.Call, default, Caller: waiter.Caller);
-                AddHold(to, new(waiter), IsProvisional(waiter, Now));
+                AddHold(to, new(waiter), waiter.ConfirmsItsHold(_limits, Now) && IsProvisional(waiter, Now));
                 Discard(waiter);
             }
         }

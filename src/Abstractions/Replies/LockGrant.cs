@@ -30,6 +30,11 @@ public sealed record LockGrant
     /// <summary>Whether the lease has its full TTL. If false, the grant is provisional and must be confirmed.</summary>
     public bool Confirmed { get; init; } = true;
 
+    /// <summary>Whether the transport must confirm this provisional grant, even for a caller that confirms by itself
+    /// (see <see cref="LockRequest.IsProxied"/>). A renewal would not confirm it, or its caller does not expect to.
+    /// </summary>
+    internal bool NeedsProxyConfirm { get; init; }
+
     /// <summary>Whether the client may cache the lease after its holder is done (<see cref="ILeaseCache"/>).</summary>
     internal bool MayKeep { get; init; }
 

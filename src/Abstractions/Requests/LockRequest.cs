@@ -112,6 +112,11 @@ public sealed partial record LockRequest
     /// A repeat of its request then confirms nothing, because it may be a late copy.</summary>
     internal bool AlwaysConfirms { get; init; }
 
+    /// <summary>Whether it is the transport that <see cref="AlwaysConfirms"/>, as the proxy of a caller that knows
+    /// neither holds nor offers, such as an HTTP client. That caller may also confirm a grant by renewing it, or by
+    /// repeating its request, so a repeat confirms unless it <see cref="IsOverdue"/>.</summary>
+    internal bool IsProxied { get; init; }
+
     /// <summary>Whether this call took longer than <see cref="OverdueAfter"/> to arrive, or repeats one that did. Only
     /// a caller that <see cref="AlwaysConfirms"/> has such calls.</summary>
     internal bool IsOverdue { get; init; }

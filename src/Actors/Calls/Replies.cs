@@ -36,6 +36,7 @@ public static class Replies
         ValidFor = answer.ValidFor,
         CountedFrom = answer.CountedFrom,
         Confirmed = answer.Confirmed,
+        NeedsProxyConfirm = answer.NeedsProxyConfirm,
         MayKeep = answer.MayKeep,
     };
 

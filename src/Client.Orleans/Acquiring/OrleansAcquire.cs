@@ -63,6 +63,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     {
         _transport = transport;
         _madeAt = time.Monotonic();
+        var askedAt = time.UnixMicroseconds() - (long)request.WaitedFor.TotalMicroseconds;
         _call = new AcquireCall
         {
             RequestId = request.Id.Value,
@@ -85,7 +86,8 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             MayKeep = request is { MayKeep: true, Keeper: not null },
             IsExtra = request.IsExtra,
             Ask = Random.Shared.NextInt64(1, long.MaxValue),
-            AskedAt = AlwaysConfirms(request) ? time.UnixMicroseconds() - (long)request.WaitedFor.TotalMicroseconds : 0,
+            AskedAt = IsProxy ? 0 : askedAt,
+            ProxyAskedAt = IsProxy ? askedAt : 0,
         };
         if (request is { MayKeep: true, Keeper: { } cache })
         {
@@ -121,13 +123,16 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
     /// failed.</summary>
     protected override bool MayHaveLeftSomething => _wasEverUnanswered || Request.IsReentrant;
 
-    protected override bool NamesItsHold => Request.IsReentrant && AlwaysConfirms(Request);
-
     protected override TimeSpan RoundTrip => _roundTrip;
 
     /// <summary>Whether a call stays open for the grant. The grain confirms such a grant at once, so this does not suit
     /// a request whose caller may leave without cancelling it.</summary>
     private bool LongPolls => _transport.MayMissPushes && !Request.OutlivesCall;
+
+    /// <summary>Whether the caller may rely on a poll or a renewal to confirm its grant. A lock client never does. See
+    /// <see cref="LockRequest.IsProxied"/>.</summary>
+    private bool IsProxy => Request is { OutlivesCall: true }
+        or { NeedsConfirm: true, IsInProcess: false, Raises.IsNone: true };
 
     /// <summary>Receives a pushed grant.</summary>
     public void Grant(GrantNotice notice)
@@ -162,20 +167,19 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
         AcquireAttemptTiming times, CancellationToken cancellationToken) =>
         Request.Raises.IsNone ? AskAsync(times, cancellationToken) : UpgradeAsync(times, cancellationToken);
 
-    protected override ValueTask<RenewReply> ConfirmOnceAsync(LeaseId lease) => ((OrleansLockService)Service)
-        .ConfirmAsync(Key, lease, NamesItsHold ? Request.Id : null, CancellationToken.None);
-
-    /// <summary>Whether this transport or a lock client confirms the grants. Any other caller may rely on a poll or a
-    /// renewal to do that.</summary>
-    private static bool AlwaysConfirms(LockRequest request) =>
-        !request.OutlivesCall && (request.IsInProcess || !request.NeedsConfirm || !request.Raises.IsNone);
+    protected override ValueTask<RenewReply> ConfirmOnceAsync(LockGrant grant)
+    {
+        var namesHold = Request.IsReentrant && (grant.NeedsProxyConfirm || !IsProxy);
+        return ((OrleansLockService)Service)
+            .ConfirmAsync(Key, grant.LeaseId, namesHold ? Request.Id : null, CancellationToken.None);
+    }
 
     /// <summary>Makes one attempt to upgrade a lock. A provisional grant of an upgrade is only an offer, which the next
     /// call takes.</summary>
     private async ValueTask<AcquireReply> UpgradeAsync(AcquireAttemptTiming times, CancellationToken cancellationToken)
     {
         var reply = await AskAsync(times, cancellationToken).ConfigureAwait(false);
-        for (var offers = 1; reply.Grant is { Confirmed: false } && AlwaysConfirms(Request); offers++)
+        for (var offers = 1; reply.Grant is { Confirmed: false }; offers++)
         {
             Notice = null;
             if (offers > MaxOffers)
@@ -387,7 +391,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             call = call with { WaitedFor = AcquireSchedule.WaitedFor(Request, sent - _madeAt) };
         }
 
-        if (_roundTrip > TimeSpan.Zero && AlwaysConfirms(Request))
+        if (_roundTrip > TimeSpan.Zero)
         {
             call = call with { RoundTrip = _roundTrip };
         }
@@ -474,6 +478,9 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
             ValidFor = notice.ValidFor,
             CountedFrom = countedFrom,
             Confirmed = notice.Confirmed,
+
+            // The confirmation of a lock client does not name its hold.
+            NeedsProxyConfirm = IsProxy ? notice.NeedsProxyConfirm : Request.IsReentrant && !notice.Confirmed,
             MayKeep = notice.MayKeep,
         };
     }

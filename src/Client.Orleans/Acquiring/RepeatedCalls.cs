@@ -5,7 +5,7 @@ namespace LockActors.Client.Orleans;
 /// <summary>Undoes what a paused silo does when it resumes, and runs the calls of an acquire that a standby has served.
 /// </summary>
 /// <remarks>The lock would otherwise stay blocked for the confirm window. Only a silo that does not make late grants
-/// provisional, or the request of a caller that polls by itself, would block it for the whole TTL.</remarks>
+/// provisional would block it for the whole TTL.</remarks>
 internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
 {
     private const int MaxAttempts = 3;

@@ -134,7 +134,7 @@ public sealed partial record AcquireCall
     internal string? TraceId { get; init; }
 
     /// <summary>When the request was first made, in microseconds since 1970. With <see cref="WaitedFor"/>, it shows how
-    /// late a call is. It is 0 unless the caller <see cref="LockRequest.AlwaysConfirms"/>.</summary>
+    /// late a call is. It is 0 unless the caller <see cref="LockRequest.AlwaysConfirms"/> by itself.</summary>
     [Id(27)]
     internal long AskedAt { get; init; }
 
@@ -151,4 +151,12 @@ public sealed partial record AcquireCall
     /// The call is late by that much, but its caller is not slow.</summary>
     [Id(31)]
     internal TimeSpan ResentAfter { get; init; }
+
+    /// <summary>Replaces <see cref="AskedAt"/> if the request <see cref="LockRequest.IsProxied"/>. A silo that ignores
+    /// it makes no grant that needs the proxy's confirmation.</summary>
+    [Id(32)]
+    internal long ProxyAskedAt { get; init; }
+
+    /// <summary>Whichever of <see cref="AskedAt"/> and <see cref="ProxyAskedAt"/> is set, or 0.</summary>
+    internal long FirstAskedAt => AskedAt != 0 ? AskedAt : ProxyAskedAt;
 }

@@ -58,4 +58,8 @@ public sealed record GrantNotice
     /// the call is that takes an offered upgrade, whatever the caller's clock.</summary>
     [Id(11)]
     internal long OfferedAt { get; init; }
+
+    /// <summary>See <see cref="LockGrant.NeedsProxyConfirm"/>.</summary>
+    [Id(12)]
+    internal bool NeedsProxyConfirm { get; init; }
 }

@@ -41,6 +41,9 @@ public readonly record struct Answer
     /// <summary>Whether the grant needs no confirmation from its client.</summary>
     public bool Confirmed { get; init; }
 
+    /// <inheritdoc cref="LockGrant.NeedsProxyConfirm"/>
+    internal bool NeedsProxyConfirm { get; init; }
+
     /// <summary>Whether the client may cache the granted or renewed lease after its holder releases it.</summary>
     public bool MayKeep { get; init; }
 

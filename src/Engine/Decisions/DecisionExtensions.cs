@@ -42,6 +42,7 @@ internal static class DecisionExtensions
                 holder.Confirmed && !isProvisional ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
                 limits.MaxTtl),
             Confirmed = !holder.AwaitsConfirmation && !isProvisional,
+            NeedsProxyConfirm = isProvisional,
             MayKeep = mayCache,
         });
 

@@ -165,6 +165,12 @@ internal sealed class Waiter
     /// <summary>Takes the first or a repeated call of its request.</summary>
     public void OnCall(CallId call, LockRequest request, TimeSpan now)
     {
+        if (Request is { IsProxied: true, AlwaysConfirms: true } && !request.AlwaysConfirms)
+        {
+            // Its caller has turned to a server that is no such proxy.
+            Request = Request with { AlwaysConfirms = false };
+        }
+
         Call = call;
         Caller = request.Caller;
         IsDisconnected = false;
@@ -200,6 +206,12 @@ internal sealed class Waiter
     /// have stopped. A wrong guess only costs time.</summary>
     public bool MayBeServedElsewhere(LockLimits limits, TimeSpan now) =>
         IsRerouted || (HasOpenCall ? IsAnswerOverdue(now) : HasStoppedPolling(limits, now));
+
+    /// <summary>Whether the provisional hold of its scope needs a confirmation of its own, which a renewal is not. A
+    /// proxy sends that for a caller that may be gone, which would block the lock for its TTL. So it is asked only if
+    /// the request may have ended at another activation.</summary>
+    public bool ConfirmsItsHold(LockLimits limits, TimeSpan now) =>
+        Request.AlwaysConfirms && (!Request.IsProxied || MayBeServedElsewhere(limits, now));
 
     public bool HasStoppedPolling(LockLimits limits, TimeSpan now) =>
         !HasOpenCall && now - _calledAt > limits.LivenessWindow / 4;

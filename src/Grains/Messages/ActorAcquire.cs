@@ -18,6 +18,11 @@ internal static class ActorAcquire
             // The caller is long-polling for this grant, so the grain confirms it on its behalf.
             reply = GrantConfirmation.Combine(grant, await actor.ConfirmAsync(grant.LeaseId).ConfigureAwait(false));
         }
+        else if (request is { AlwaysConfirms: true, IsProxied: true } && reply.Grant is { Confirmed: false } answered)
+        {
+            // The proxy's caller expects only a grant that had to wait to be provisional, not one that was late.
+            reply = reply with { Grant = answered with { NeedsProxyConfirm = true } };
+        }
         else if (reply.Outcome == LockOutcome.Queued && silo.ServedElsewhere.Contains(ask))
         {
             actor.DetachServed(request.Id);

@@ -36,9 +36,9 @@ internal readonly record struct CallArrival(long Now, bool FollowsPause)
 
     /// <summary>How long a call has taken to arrive; zero if it does not say when it was sent. A call from the future
     /// counts too, because the caller's clock could hide a delay.</summary>
-    private TimeSpan DelayOf(AcquireCall call, TimeSpan excluded = default) => call.AskedAt == 0
+    private TimeSpan DelayOf(AcquireCall call, TimeSpan excluded = default) => call.FirstAskedAt == 0
         ? TimeSpan.Zero
         : TimeSpan.FromMicroseconds(Math.Min(
-            Math.Abs((double)Now - call.AskedAt - call.WaitedFor.TotalMicroseconds - excluded.TotalMicroseconds),
+            Math.Abs((double)Now - call.FirstAskedAt - call.WaitedFor.TotalMicroseconds - excluded.TotalMicroseconds),
             LongestDelay.TotalMicroseconds));
 }

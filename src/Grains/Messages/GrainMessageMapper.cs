@@ -17,7 +17,7 @@ internal static class GrainMessageMapper
         {
             if (TryRead(call, out var request, out _))
             {
-                yield return request with { WaitedFor = time, AlwaysConfirms = call.AskedAt != 0 };
+                yield return request with { WaitedFor = time, AlwaysConfirms = call.FirstAskedAt != 0 };
             }
         }
     }
@@ -63,7 +63,8 @@ internal static class GrainMessageMapper
             Hold = new TimeSpan(Math.Clamp(call.Hold.Ticks, 0, MaxLongPoll.Ticks)),
             TokenBlock = call.TokenBlock,
             NeedsConfirm = true,
-            AlwaysConfirms = arrival is not null && call.AskedAt != 0,
+            AlwaysConfirms = arrival is not null && call.FirstAskedAt != 0,
+            IsProxied = call.ProxyAskedAt != 0,
             IsOverdue = arrival?.IsOverdue(call) == true,
             RoundTrip = RoundTripOf(call, arrival),
             TakesOffer = call.OfferedAt != 0 && arrival?.MayTakeOffer(call) != false,
@@ -135,6 +136,7 @@ internal static class GrainMessageMapper
         Ttl = grant.Ttl,
         ValidFor = Left(grant.CountedFrom, grant.ValidFor, time),
         Confirmed = grant.Confirmed,
+        NeedsProxyConfirm = grant.NeedsProxyConfirm,
         MayKeep = grant.MayKeep,
         OfferedAt = grant.Confirmed ? 0 : time.UnixMicroseconds(),
     };

@@ -51,10 +51,6 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// <summary>Whether the next attempt follows a "queued" reply without a pause. Default: false.</summary>
     protected virtual bool PollsAtOnce => false;
 
-    /// <summary>Whether a confirmation must name the request, which its caller's own could not. Default: false.
-    /// </summary>
-    protected virtual bool NamesItsHold => false;
-
     /// <summary>How long the latest attempt took, without its long poll. Default: zero, it is unknown.</summary>
     protected virtual TimeSpan RoundTrip => TimeSpan.Zero;
 
@@ -151,8 +147,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         Task.Delay(pause, time, cancellationToken);
 
     /// <summary>Makes one attempt to confirm this request's grant.</summary>
-    protected virtual ValueTask<RenewReply> ConfirmOnceAsync(LeaseId lease) =>
-        service.ConfirmAsync(key, lease, CancellationToken.None);
+    protected virtual ValueTask<RenewReply> ConfirmOnceAsync(LockGrant grant) =>
+        service.ConfirmAsync(key, grant.LeaseId, CancellationToken.None);
 
     /// <summary>Notifies the service that no client is currently listening for this request.</summary>
     protected virtual void Detach()
@@ -218,8 +214,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         reply.Outcome switch
         {
             LockOutcome.Queued when _schedule.IsOver(time.Monotonic()) => GiveUpAsync(reply.Cause),
-            LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic())
-                || (NamesItsHold && !reply.Grant!.Confirmed) =>
+            LockOutcome.Granted when MustConfirm(request, reply.Grant!, time.Monotonic()) =>
                 new(ConfirmAsync(reply.Grant!, cancellationToken)),
             LockOutcome.Unavailable when MayHaveLeftSomething => new(UndoInBackground(reply)),
             _ => new(reply),
@@ -231,7 +226,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     private static bool MustConfirm(LockRequest request, LockGrant grant, TimeSpan now)
     {
         var isLate = grant.ValidUntil - now < grant.ValidFor / 2;
-        var callerConfirms = request.NeedsConfirm;
+        var callerConfirms = request.NeedsConfirm && !grant.NeedsProxyConfirm;
         return isLate || !(grant.Confirmed || callerConfirms);
     }
 
@@ -239,7 +234,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     private Task<AcquireReply> ConfirmAsync(LockGrant grant, CancellationToken cancellationToken) =>
         new GrantConfirmation(
             grant,
-            () => ConfirmOnceAsync(grant.LeaseId),
+            () => ConfirmOnceAsync(grant),
             () => request.OutlivesCall || cancellationToken.IsCancellationRequested ? Task.CompletedTask : UndoAsync(),
             () => ReleaseUnusedAsync(grant.LeaseId),
             time,

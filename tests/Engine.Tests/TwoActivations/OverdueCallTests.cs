@@ -61,6 +61,20 @@ public sealed class OverdueCallTests : GrainAndStandby
     }
 
     [Fact]
+    public void Hold_WhoseRequestLosesItsProxyDuringTheWrite_IsConfirmedByARenewal()
+    {
+        var request = InScope(1) with { IsProxied = true };
+        Grain.Acquire(Overdue(request));
+        Grain.Acquire(request with { IsProxied = false, AlwaysConfirms = false });
+        var grant = Key.Run(Grain, static _ => []).Only(AnswerKind.Granted);
+
+        Renew(Grain, grant.Lease);
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Fact]
     public void Reentry_ThatIsNeverConfirmed_DoesNotOutlastTheOtherHolds()
     {
         var lease = Hold(Grain, InScope(1));

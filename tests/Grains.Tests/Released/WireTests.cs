@@ -14,7 +14,7 @@ public sealed class WireTests
           8 Ask, 9 Scope, 10 Hold, 11 Holder, 12 Limit, 13 Permits,
           14 Raises, 15 MayKeep, 16 MayLinger, 17 ApiKeyName, 18 Context, 19 IsExtra, 20 BacklogId, 21 BacklogCount,
           22 WaitedLocally, 23 CallerSilo, 24 CallingGrain, 25 TraceId, 26 AllowMixedLimits, 27 AskedAt, 29 OfferedAt,
-          30 RoundTrip, 31 ResentAfter
+          30 RoundTrip, 31 ResentAfter, 32 ProxyAskedAt
         AcquireResult: 0 Outcome, 1 Grant, 2 Position, 3 Reason, 4 Field, 5 Message, 6 Details
         AwaitedView: 0 Key, 1 Request, 2 AskedAt
         BacklogView: 0 Process, 1 Count, 2 LongestWait
@@ -22,7 +22,7 @@ public sealed class WireTests
         ClaimCall: 0 LeaseId, 1 Token, 2 TokenBlock, 3 RequestId, 4 Owner, 5 Ttl
         FailureDetails: 0 IsOverloaded, 1 MinTtl, 2 MaxTtl
         GrantNotice: 0 Key, 1 RequestId, 2 LeaseId, 3 Token, 4 TokenBlock, 5 Ttl, 6 ValidFor, 7 Confirmed,
-          8 WaitedFor, 9 MayKeep, 10 KeepFor, 11 OfferedAt
+          8 WaitedFor, 9 MayKeep, 10 KeepFor, 11 OfferedAt, 12 NeedsProxyConfirm
         HolderView: 0 Name, 1 Token, 2 Mode, 3 HoldCount, 4 Ttl, 5 HeldFor, 6 ExpiresIn, 7 Confirmed,
           8 Permits, 9 WaitsFor, 10 Kept, 11 ApiKeyName, 12 TraceId, 13 Silo
         LockPageView: 0 Locks, 1 HasMore, 2 Total

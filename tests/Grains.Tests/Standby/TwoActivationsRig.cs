@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Reflection;
+using LockActors.Actors;
+using LockActors.Client.Orleans;
+using LockActors.Contracts;
+using LockActors.Engine;
+using LockActors.TestKit;
+using Microsoft.Extensions.Options;
+using NSubstitute;
+using NSubstitute.Extensions;
+using Orleans.Configuration;
+
+namespace LockActors.Grains.Tests;
+
+/// <summary>The Orleans transport, a lock's grain and its standby on one owned clock, without Orleans' runtime. While
+/// the grain is paused, the standby answers each call, and the grain runs its acquires when it resumes.</summary>
+internal sealed class TwoActivationsRig : IDisposable
+{
+    public const string Key = "k";
+
+    private readonly SharedLeaseStore _store;
+    private readonly List<LockGrainServices> _silos = [];
+    private readonly ConcurrentQueue<AcquireCall> _delayed = new();
+    private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Activation _grain;
+    private volatile Activation? _standby;
+
+    public TwoActivationsRig()
+    {
+        _store = new(Clock);
+        _grain = Activate(isStandby: false);
+        var reference = DispatchProxy.Create<ILockGrain, DelegatingProxy>();
+        ((DelegatingProxy)reference).Send = Send;
+        var grains = Substitute.For<IGrainFactory>();
+        grains.ReturnsForAll(reference);
+        grains.ReturnsForAll(static call => (ILockObserver)call[0]);
+        Service = new(grains, time: Clock);
+    }
+
+    public SimClock Clock { get; } = new();
+
+    public OrleansLockService Service { get; }
+
+    /// <summary>The names of the methods that the transport has called.</summary>
+    public ConcurrentQueue<string> Calls { get; } = new();
+
+    /// <summary>Completes once an activation has run a call with an observer.</summary>
+    public Task Listening => _listening.Task;
+
+    /// <summary>Changes an acquire on its way.</summary>
+    public Func<AcquireCall, AcquireCall> InTransit { get; set; } = static call => call;
+
+    public void Pause() => _standby = Activate(isStandby: true);
+
+    /// <summary>Ends the pause after 4 s.</summary>
+    public async Task ResumeAsync()
+    {
+        Clock.Advance(4);
+        _standby = null;
+        while (_delayed.TryDequeue(out var call))
+        {
+            await _grain.AcquireAsync(call).Soon();
+        }
+    }
+
+    public void PassConfirmWindow() => Clock.Advance(1.1 * LockLimits.Default.ConfirmWindow);
+
+    public void Dispose()
+    {
+        Service.Dispose();
+        _silos.ForEach(static silo => silo.Dispose());
+    }
+
+    private object? Send(MethodInfo method, object?[] arguments)
+    {
+        Calls.Enqueue(method.Name);
+        if (arguments is [AcquireCall call])
+        {
+            arguments[0] = call = InTransit(call);
+            if (_standby is not null)
+            {
+                _delayed.Enqueue(call);
+            }
+        }
+
+        var answer = method.Invoke(_standby ?? _grain, arguments);
+        if (arguments is [AcquireCall { Observer: not null }])
+        {
+            _listening.TrySetResult();
+        }
+
+        return answer;
+    }
+
+    private Activation Activate(bool isStandby)
+    {
+        var members = Enumerable.Range(1, 2)
+            .Select(static port => SiloAddress.FromParsableString($"127.0.0.1:{port}@1"))
+            .ToImmutableDictionary(static silo => silo, static silo => new ClusterMember(silo, SiloStatus.Active, ""));
+        var membership = Substitute.For<IClusterMembershipService>();
+        membership.CurrentSnapshot.Returns(new ClusterMembershipSnapshot(members, new(1)));
+        var details = Substitute.For<ILocalSiloDetails>();
+        details.SiloAddress.Returns(members.Keys.First());
+        var context = Substitute.For<IGrainContext>();
+        context.GrainId.Returns(GrainId.Create("lock", Key));
+        _silos.Add(new(
+            Options.Create(new LockGrainOptions { Store = _store }),
+            Options.Create(new ClusterOptions()),
+            Substitute.For<IGrainRuntime>(),
+            membership,
+            details,
+            Substitute.For<IServiceProvider>(),
+            Clock)
+        {
+            IsResuming = static () => true,
+        });
+        return new(context, _silos[^1], isStandby);
+    }
+
+    private sealed class Activation(IGrainContext context, LockGrainServices silo, bool isStandby)
+        : LockGrainBase(context, silo), IActorActivation
+    {
+        public bool IsStandby => isStandby;
+
+        protected override LockActor Actor => Silo.Table.Get(Key, this);
+
+        public void Push(in Answer answer) => ObserverNotifier.Push(answer, Key, Silo.Time);
+
+        public void OnRetired()
+        {
+        }
+    }
+}
