@@ -11,7 +11,8 @@ namespace LockActors.Redis;
 /// <param name="MayHaveEnded">Whether the lock is shared, and its holders have not renewed since a failover.</param>
 internal readonly record struct MasterState(string Held, TimeSpan Left, string Fence, bool MayHaveEnded = false)
 {
-    /// <summary>How far the expiries of a lock and its journal may differ, although one script set both.</summary>
+    /// <summary>How far the expiries of a lock and its journal may differ, although one script set both. A stall
+    /// of Redis does not add to the difference (see <c>expiries.lua</c>).</summary>
     private static readonly TimeSpan ExpiryTolerance = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The text and the remaining time of each holder journal, or null if there are none.</summary>

@@ -35,7 +35,7 @@ local function read_journal(lock, value)
   local text = key and redis.pcall('GET', key)
   local version = type(text) == 'string' and string.match(string.sub(text, -64), ' ' .. value .. ' (%d+)\n$')
   if not version then return end
-  return text, tonumber(version), math.max(0, redis.call('PTTL', lock) - redis.call('PTTL', key))
+  return text, tonumber(version), math.max(0, expires_early_by(lock, key))
 end
 
 -- The digits that stay when a lease is renamed or upgraded.

@@ -109,14 +109,16 @@ function journal_verbs()
   end
 
   -- Returns the text and the remaining time of an exclusive lease's journal, or an empty list.
-  function verbs.read_holds(lock, lease)
+  -- left: the lock's remaining time. That of the journal is given for the moment at which this was read.
+  function verbs.read_holds(lock, lease, left)
     local key = journal_key(lock, lease)
     local text = redis.pcall('GET', key)
-    return type(text) == 'string' and {text, redis.call('PTTL', key)} or {}
+    return type(text) == 'string' and {text, left - expires_early_by(lock, key)} or {}
   end
 
   -- Returns the text and the remaining time of each journal of a lock, in one flat list.
-  function verbs.read(lock)
+  -- left: as for read_holds().
+  function verbs.read(lock, left)
     local journals = {}
     for id in pairs(shares_of(lock)) do
       local key = journal_key(lock, id)
@@ -124,7 +126,7 @@ function journal_verbs()
       require_local(lock, key, text, true)
       if type(text) == 'string' then
         journals[#journals + 1] = text
-        journals[#journals + 1] = redis.call('PTTL', key)
+        journals[#journals + 1] = left - expires_early_by(lock, key)
       end
     end
     return journals

@@ -155,9 +155,9 @@ local function lease_verbs()
     if is_third_party(held) then held = '?' end
     local state = {held or '', redis.call('PTTL', lock), redis.call('GET', fence) or ''}
     if held and string.find(held, 'SHARED_SUFFIX') then
-      state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock)
+      state[4], state[5] = shared_verbs().may_have_ended(lock) and 1 or 0, journal_verbs().read(lock, state[2])
     elseif held and held ~= '?' then
-      state[4], state[5] = 0, journal_verbs().read_holds(lock, held)
+      state[4], state[5] = 0, journal_verbs().read_holds(lock, held, state[2])
     end
     return state
   end

@@ -84,8 +84,20 @@ function shared_verbs()
       or all[2] and 'readers:' .. table.concat(parts, ';')
       or all[1][1]
     local left = string.format('%.0f', math.max(1, latest - now))
-    redis.call('SET', lock, text, 'PX', left)
+    -- A relative expiry would grow by any stall since now was read, and outlast the journals of other services. A Redis
+    -- older than 6.2 refuses PXAT.
+    if redis.pcall('SET', lock, text, 'PXAT', string.format('%.0f', now + left)).err then
+      redis.call('SET', lock, text, 'PX', left)
+    end
     return left
+  end
+
+  -- When a key expires. The time is read last, so that a stall cannot shorten a lease, and a second reading keeps it
+  -- from prolonging one (see expiries.lua).
+  -- since: an earlier reading of the time.
+  local function expiry_of(key, since)
+    local left, now = redis.call('PTTL', key), queues.now_ms()
+    return now == since and left + now or math.min(left + now, redis.call('PTTL', key) + queues.now_ms())
   end
 
   -- Returns the time, the unexpired leases as {id, expiry, permits, mixes}, and the limit, which is 0 for readers. It
@@ -94,7 +106,7 @@ function shared_verbs()
   local function read_shares(lock)
     local held, now, all = redis.pcall('GET', lock), queues.now_ms(), {}
     if not now or not is_shared_value(held) then return now end
-    if is_of_readers(held) then return now, {{held, now + redis.call('PTTL', lock), 0}}, 0 end
+    if is_of_readers(held) then return now, {{held, expiry_of(lock, now), 0}}, 0 end
     local limit = string.match(held, '^permits(%d+):') or string.match(held, '^readers:') and 0
     if not limit then return now end
     for id, expiry, permits, mark in string.gmatch(held, '(%x+) (%d+) ?(%d*) ?(m?)') do
@@ -195,7 +207,7 @@ function shared_verbs()
       old, old_left, old_epoch = '', ANY, ANY_EPOCH
     elseif own then
       -- Only its own lease is there. Store it as a plain id, which place() can replace.
-      redis.call('SET', lock, old, 'PX', math.max(1, redis.call('PTTL', lock)))
+      write(lock, all, now, 0)
       all = nil
     end
     if all and all[1] and limit > 0 and stored_limit > 0 and limit ~= stored_limit and not mixes and is_fixed(all) then
