@@ -106,6 +106,45 @@ public sealed class MasterCopierTests : IAsyncLifetime
         Assert.InRange(await Target.LeftAsync(Key), TimeSpan.Zero, AboveShort);
     }
 
+    /// <summary>The raised counter has replaced the record that shows the kept value to be a lease.</summary>
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Copy_AfterAnotherHasRaisedTheCountersAndDied_StillDropsTheKeptLease(bool isHeld)
+    {
+        await StartAsync();
+        await KeepAsync(Y, Long);
+        foreach (var token in (int[])[2000, 3000])
+        {
+            var record = $"{Fence} {token}|{token}|{X}|{X}||holder {Long}";
+            await SetAsync(1, record);
+            await SetAsync(2, record);
+            await RaiseCountersAndDieAsync();
+        }
+
+        string[] votes = isHeld ? [$"{Key} {X} {Short}"] : [];
+        await SetAsync(1, votes);
+        await SetAsync(2, votes);
+
+        Assert.Equal((isHeld ? 1 : 0, 0), await CopyAsync());
+        Assert.Equal(isHeld ? X : null, await Target.GetAsync(Key));
+    }
+
+    [RedisFact]
+    public async Task Copy_OntoAForeignValueThatFollowedAKeptLease_LeavesIt()
+    {
+        await StartAsync();
+        await KeepAsync(Y, Long);
+        await SetAsync(1, $"{Fence} 2000|2000|{X}|{X}||holder {Long}");
+        await RaiseCountersAndDieAsync();
+        var foreign = Some.Lease(3).Reveal();
+        await SetAsync(0, $"{Key} {foreign} {Long}");
+
+        await CopyAsync();
+
+        Assert.Equal(foreign, await Target.GetAsync(Key));
+    }
+
     [RedisFact]
     public async Task Copy_OfALeaseOnOneSourceOntoAnotherKeptLease_BlocksTheLock()
     {
@@ -444,6 +483,12 @@ public sealed class MasterCopierTests : IAsyncLifetime
     private Task<(int Copied, int Blocked)> CopyAsync(TimeSpan? restart = null) =>
         new MasterCopier(_masters[0], new(_masters[1..], RedlockQuorum.MajorityOf(_masters.Length)), _clock, default)
             .RunAsync(restart ?? _clock.Monotonic() - TimeSpan.FromMinutes(1));
+
+    private Task<IOException> RaiseCountersAndDieAsync()
+    {
+        _masters[1].Before(nameof(ICatchUpMaster.ScanLocksAsync), static () => throw new IOException("killed"));
+        return Assert.ThrowsAsync<IOException>(() => CopyAsync());
+    }
 
     private async Task SetAsync(int master, params string[] arguments)
     {

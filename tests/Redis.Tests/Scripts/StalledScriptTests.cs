@@ -93,7 +93,7 @@ public sealed class StalledScriptTests : IAsyncLifetime
                 ["read locks", "", "process", 1, 1, 1, RedisValue.Null],
                 at);
 
-            Assert.InRange((long)locks[0][7], early - 1, early + (Stall / 4));
+            Assert.InRange((long)locks[0][8], early - 1, early + (Stall / 4));
         });
 
     [RedisTheory]

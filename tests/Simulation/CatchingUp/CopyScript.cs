@@ -13,12 +13,25 @@ internal static class CopyScript
         IsData = keys.Value == LockKeys.Data,
         IsOverlong = keys.Value != LockKeys.Data && keys.Left > keys.MaxTtl + Drift.Of(keys.MaxTtl),
         IsMarked = keys.IsMarked(keys.Value),
+        KeptFence = !FenceRecord.Describes(keys.Fence, keys.Value) && FenceRecord.Describes(keys.KeptFence, keys.Value)
+            ? keys.KeptFence
+            : "",
         Journal = keys.IsFree ? null : JournalOf(keys.Value, keys.Version),
     };
 
     /// <returns>Null for version 0, which is that of an exclusive lease.</returns>
     public static JournalReading? JournalOf(string lease, long version) =>
         version > 0 ? new($"holders {lease} {version}\n", version, TimeSpan.Zero) : null;
+
+    public static void RaiseCounter(LockKeys keys, string tokens)
+    {
+        var replaced = keys.Fence;
+        keys.Raise(tokens);
+        if (keys.Fence != replaced && FenceRecord.Describes(replaced, keys.Value))
+        {
+            keys.KeptFence = replaced;
+        }
+    }
 
     /// <returns>Whether the lock has the wanted value.</returns>
     public static bool Write(LockKeys keys, CatchUpWrite write)

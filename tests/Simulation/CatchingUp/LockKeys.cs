@@ -37,6 +37,10 @@ internal sealed record LockKeys(Simulator Simulator, TimeSpan MaxTtl)
     /// <summary>The identity for whose renewal the master has voted while it was young, or null.</summary>
     public string? Counted { get; set; }
 
+    /// <summary>The last record that a copied counter has replaced while the lock had its lease; empty if none.
+    /// </summary>
+    public string KeptFence { get; set; } = "";
+
     /// <summary>Whether a copy, a repair or a write-behind has stored the value. Only the checker reads it.</summary>
     public bool IsFromCatchUp { get; set; }
 

@@ -50,7 +50,7 @@ internal sealed class ScriptComparison(RealScripts real, int seed, ISet<string> 
     private static string Describe(LockReading reading) =>
         $"'{reading.Value}' for {reading.Left.TotalHours:0} h, fence '{reading.Fence}', "
         + $"journal {reading.Journal?.Version}, marked {reading.IsMarked}, data {reading.IsData}, "
-        + $"overlong {reading.IsOverlong}";
+        + $"overlong {reading.IsOverlong}, kept '{reading.KeptFence}'";
 
     private static string Describe(LockReading reading, string[] marks, string? counted) =>
         $"{Describe(reading)}, marks [{string.Join(' ', marks)}], counted '{counted}'";
@@ -144,7 +144,7 @@ internal sealed class ScriptComparison(RealScripts real, int seed, ISet<string> 
     {
         var tokens = FenceRecord.TokensOf(NextLease().Fence);
         _trail.Add($"raise to {tokens}");
-        _keys.Raise(tokens);
+        CopyScript.RaiseCounter(_keys, tokens);
         return real.CatchUp.RaiseCountersAsync([new($"{{{Name}}}:fence", tokens, _keys.MaxTtl)]);
     }
 

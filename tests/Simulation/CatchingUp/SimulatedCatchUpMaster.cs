@@ -38,7 +38,7 @@ internal sealed class SimulatedCatchUpMaster(CatchUpSimulation run, MasterLink l
     }
 
     public Task RaiseCountersAsync(IReadOnlyList<CounterReading> counters) =>
-        WriteAsync(() => counters.ToList().ForEach(counter => _master[counter.Name].Raise(counter.Text)));
+        WriteAsync(() => counters.ToList().ForEach(each => CopyScript.RaiseCounter(_master[each.Name], each.Text)));
 
     public Task AdmitAsync() => WriteAsync(_master.Admit);
 

@@ -31,6 +31,10 @@ internal sealed record LockReading(string Value, TimeSpan Left, string Fence, Ti
     /// <summary>Whether the lease was written while the master had no vote.</summary>
     public bool IsMarked { get; init; }
 
+    /// <summary>The value's own fence record if a copy has replaced it with a higher counter; otherwise empty.
+    /// </summary>
+    public string KeptFence { get; init; } = "";
+
     /// <summary>The holder journal of a shared lease, or null.</summary>
     public JournalReading? Journal { get; init; }
 

@@ -122,8 +122,10 @@ internal sealed class MasterCopier(
             foreach (var names in page.Chunk(BatchSize))
             {
                 var readings = await target.ReadLocksAsync(names).ConfigureAwait(false);
-                foreach (var (name, reading) in names.Zip(readings))
+                foreach (var (name, found) in names.Zip(readings))
                 {
+                    // An earlier copy may have ended after it had raised the counters.
+                    var reading = found.KeptFence.Length > 0 ? found with { Fence = found.KeptFence } : found;
                     if (reading is { IsMarked: false, IsLease: true } or { Value: LockReading.Placeholder })
                     {
                         kept[name] = reading with { Journal = null };

@@ -84,7 +84,8 @@ internal sealed class RedisCatchUpMaster(
             IsData = (long)fields[1] == 0 && TextOf(fields[0]).Length > 0,
             IsOverlong = TimeOf(fields[1]) > options.MaxTtl + Drift.Of(options.MaxTtl),
             IsMarked = (bool)fields[4],
-            Journal = fields.Length > 5 ? new(TextOf(fields[5]), (long)fields[6], TimeOf(fields[7])) : null,
+            KeptFence = TextOf(fields[5]),
+            Journal = fields.Length > 6 ? new(TextOf(fields[6]), (long)fields[7], TimeOf(fields[8])) : null,
         };
 
     private static RedisValue[] ValuesOf(CounterReading counter) =>

@@ -46,6 +46,12 @@ local function is_marked(marks, value)
   return #value == 32 and string.find(redis.call('GET', marks) or '', identity_of(value), 1, true)
 end
 
+-- The key with the record of a lock's lease, after a raised counter has replaced that record.
+local function kept_key(lock) return '{' .. lock .. '}:kept' end
+
+-- Whether a fence record names a lease.
+local function describes(record, value) return #value == 32 and string.find(record, identity_of(value), 1, true) end
+
 if verb == 'check' then return true end
 
 -- KEYS: fencing counters and high-water marks. Returns the value and the remaining time of each.
@@ -62,7 +68,9 @@ if verb == 'read locks' then
     local value, left = read_lock(KEYS[at])
     local fence, fence_left = read(KEYS[at + 1])
     local mark = is_marked(KEYS[at + 2], value) and 1 or 0
-    locks[#locks + 1] = {value, left, fence, fence_left, mark, read_journal(KEYS[at], value)}
+    local kept = #value == 32 and not describes(fence, value) and read(kept_key(KEYS[at])) or ''
+    kept = describes(kept, value) and kept or ''
+    locks[#locks + 1] = {value, left, fence, fence_left, mark, kept, read_journal(KEYS[at], value)}
   end
   return locks
 end
@@ -87,7 +95,7 @@ end
 local function at_least(ttl, key) return string.format('%.0f', math.max(1, tonumber(ttl), redis.call('PTTL', key))) end
 
 -- Replaces a fence record or a high-water mark with a higher one, or a copied counter with its full record. A key that
--- is neither stays. A ttl of -1 means no expiry.
+-- is neither stays. A ttl of -1 means no expiry. Returns the text that it has replaced, if any.
 local function raise(key, text, ttl)
   local function counter_of(record)
     local counter = tonumber(string.match(record, RECORD_LAST)) or 0
@@ -98,11 +106,17 @@ local function raise(key, text, ttl)
   local completes_own = string.find(own, RECORD_IS_ONLY_TOKENS) and #text > #own and string.sub(text, 1, #own) == own
   if counter_of(text) <= counter_of(own) and not completes_own then return end
   if ttl == ANY then redis.call('SET', key, text) else redis.call('SET', key, text, 'PX', at_least(ttl, key)) end
+  return own
 end
 
 -- KEYS: fencing counters and high-water marks. ARGV: the value and the TTL of each.
+-- Only its record tells a lease from another program's value, so that is set aside for a later copy.
 if verb == 'raise counters' then
-  for i = 1, #KEYS - 5 do raise(KEYS[5 + i], ARGV[5 + 2 * i], ARGV[6 + 2 * i]) end
+  for i = 1, #KEYS - 5 do
+    local replaced = raise(KEYS[5 + i], ARGV[5 + 2 * i], ARGV[6 + 2 * i]) or ''
+    local lock = replaced ~= '' and string.match(KEYS[5 + i], '^{(.*)}:fence$')
+    if lock and describes(replaced, (read(lock))) then redis.pcall('SET', kept_key(lock), replaced, 'PX', max_ttl) end
+  end
   return true
 end
 
@@ -130,7 +144,7 @@ local function write_lock(lock, fence, marks, seen, seen_fence, value, ttl, reco
     return redis.call('DEL', lock) == 1
   elseif is_marked(marks, value) then
     if identity_of(held) ~= identity_of(value) then return false end
-  elseif #value == 32 and string.find(record, identity_of(value), 1, true) then
+  elseif describes(record, value) then
     redis.call('SET', marks, string.sub(identity_of(value) .. ' ' .. read(marks), 1, 4 * 17), 'PX', max_ttl)
   end
 
