@@ -29,6 +29,30 @@ public class ConfirmTests
         rig.Placed().To(3, AnswerKind.Granted);
     }
 
+    /// <summary>Its holder may have renewed at another activation, which a store without journals shows only by
+    /// refusing a write.</summary>
+    [Theory]
+    [InlineData(LockMode.Upgradeable, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public void Share_WhoseConfirmedHolderHasExpired_IsNotGrantedIfTheStoreRefusesTheLease(LockMode mode, int limit)
+    {
+        var rig = Rig.OnStore();
+        rig.Acquire(1, ttl: 120, mode: limit > 0 ? mode : LockMode.Shared, limit: limit);
+        var other = rig.Placed().Only(AnswerKind.Granted);
+        rig.Acquire(2, ttl: 1, mode: mode, limit: limit).Only(AnswerKind.Granted);
+        rig.Acquire(3, wait: 60, ttl: 1, mode: mode, limit: limit);
+        rig.AdvanceWhileStored(0.9);
+
+        // After a recent write, a new holder usually needs none of its own.
+        rig.Renew(other.Lease, ttl: 240);
+        rig.Placed().Only(AnswerKind.Renewed);
+        Assert.Empty(rig.Advance(0.2));
+
+        Assert.Equal(StoreVerb.Extend, rig.Effect.Verb);
+        var answers = rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 120);
+        Assert.DoesNotContain(answers, static answer => answer.Kind == AnswerKind.Granted);
+    }
+
     /// <summary>The activation before may have let it expire, and have granted its share to another client.</summary>
     [Theory]
     [InlineData(LockMode.Upgradeable, 0, AnswerKind.Lost)]

@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>A lock service that shares a semaphore with other services through the store.</summary>
@@ -42,6 +44,21 @@ public class PermitQuotaTests
     }
 
     [Fact]
+    public void Waiter_BehindOneThatWasRefusedForALowerLimit_AsksTheStoreAtOnce()
+    {
+        var rig = new Rig(manualStore: true, sharesReaders: true);
+        rig.Acquire(Mixed(1, limit: 5));
+        rig.Placed(permits: 1).Only(AnswerKind.Granted);
+        rig.Acquire(Mixed(2, limit: 2));
+        rig.Placed(permits: 1).Only(AnswerKind.Busy);
+
+        Assert.Empty(rig.Acquire(Mixed(3, limit: 5, wait: 60)));
+
+        Assert.Equal((StoreVerb.Extend, 5), (rig.Effect.Verb, rig.Effect.Limit));
+        rig.Placed(permits: 2).Only(AnswerKind.Granted);
+    }
+
+    [Fact]
     public void Quota_ThatMatchesItsHolders_CausesNoFurtherStoreCall()
     {
         _rig.Take(2, Limit);
@@ -81,6 +98,17 @@ public class PermitQuotaTests
         _rig.Take(3, Limit);
         Assert.Equal((StoreVerb.Place, null), (_rig.Effect.Verb, _rig.Effect.WaitedFor));
     }
+
+    private static LockRequest Mixed(int number, int limit, double wait = 0) => new()
+    {
+        Id = Some.Request(number),
+        Mode = LockMode.Semaphore,
+        Limit = limit,
+        AllowMixedLimits = true,
+        Ttl = TimeSpan.FromSeconds(30),
+        Wait = TimeSpan.FromSeconds(wait),
+        Hold = TimeSpan.FromSeconds(wait),
+    };
 
     private Answer[] TryWhileTheHolderLeaves(int permits, bool othersWait)
     {

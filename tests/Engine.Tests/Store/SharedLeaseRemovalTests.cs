@@ -67,6 +67,25 @@ public class SharedLeaseRemovalTests
         Assert.True(_rig.Effect.OldLeftAtMost >= TimeSpan.FromSeconds(119));
     }
 
+    /// <summary>Of several shared leases, the store names the request of only the first.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public void Lease_ThatAWaiterHasWrittenWithoutAReply_IsNotAdoptedByTheFirstLoad(LockMode mode, int limit)
+    {
+        var rig = new Rig(manualStore: true, durable: true, sharesReaders: true, writesFirst: true);
+        rig.Acquire(1, wait: 60, mode: mode, limit: limit);
+        var written = rig.Effect;
+        Assert.Equal(StoreVerb.Place, written.Verb);
+        rig.Failed();
+
+        rig.Load(Rig.Foreign with { Lease = written.Lease, Token = written.Token, Permits = written.Permits });
+        rig.Advance(1);
+
+        Assert.Equal(written.Lease, rig.Effect.Old);
+        rig.Placed(permits: written.Permits).Only(AnswerKind.Granted);
+    }
+
     /// <summary>Returns the remaining reader.</summary>
     private LeaseId BeginShorteningAfterAFailedRenewal()
     {

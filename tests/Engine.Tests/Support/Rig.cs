@@ -19,11 +19,11 @@ internal sealed class Rig
 
     public Rig(
         LockLimits? limits = null, bool manualStore = false, long fence = 0, double linger = 0, bool durable = false,
-        bool sharesReaders = false, bool takesTurns = false, bool recordsHolders = false)
+        bool sharesReaders = false, bool takesTurns = false, bool recordsHolders = false, bool writesFirst = false)
     {
         _limits = limits ?? LockLimits.Default;
         Machine = new LockMachine(
-            _limits, new FencingToken(fence), TimeSpan.FromSeconds(linger), awaitsRestore: durable)
+            _limits, new FencingToken(fence), TimeSpan.FromSeconds(linger), awaitsRestore: durable, writesFirst)
         {
             SharesReaders = sharesReaders,
             RecordsHolders = recordsHolders,

@@ -51,6 +51,18 @@ public sealed class StoredHoldTests : GrainAndStandby
     }
 
     [Fact]
+    public void Release_AtAGrainThatHasMissedAReentryAndItsRelease_FreesTheLock()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Hold(Standby, InScope(2));
+        Release(Standby, lease, 2);
+
+        Release(Grain, lease, 1);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
     public void Release_AtAGrainThatHasMissedAReentry_HandsNothingToItsWaiter()
     {
         var lease = Hold(Grain, InScope(1));
