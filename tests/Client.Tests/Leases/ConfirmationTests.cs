@@ -63,6 +63,21 @@ public sealed class ConfirmationTests : HandleTestBase
         Assert.Equal((2, isLost ? 0 : 1), (Service.Acquires.Count, Service.Releases.Count));
     }
 
+    /// <summary>A grant that has ended does not show that the lock is taken.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task TryAcquire_WhoseGrantEndsBeforeItsConfirmation_AsksOnceMore(bool endsAgain)
+    {
+        Service.OnAcquire =
+            (request, _) => new(Service.Granted(request, confirmed: Service.Acquires.Count > (endsAgain ? 2 : 1)));
+        Service.OnConfirm = static () => new(new RenewReply(RenewOutcome.Lost));
+
+        var handle = await Client.TryAcquireAsync(Some.Key).AsTask().Soon();
+
+        Assert.Equal((2, endsAgain), (Service.Acquires.Count, handle is null));
+    }
+
     [Fact]
     public async Task Grant_ThatIsUnconfirmedWhenTheWaitEnds_IsReleasedAndUnavailable()
     {

@@ -13,6 +13,7 @@ public sealed class DoubleGrantTests : IDisposable
     private readonly LockRequest _request = PausingCluster.Request(LockMode.Shared);
     private readonly TaskCompletionSource<RenewResult> _confirmation = new();
     private readonly ConcurrentQueue<Guid> _released = new();
+    private readonly ILockGrain _grain = Substitute.For<ILockGrain>();
     private readonly OrleansLockService _service;
     private readonly OrleansTransport _transport;
     private readonly OrleansAcquire _acquire;
@@ -22,11 +23,11 @@ public sealed class DoubleGrantTests : IDisposable
 
     public DoubleGrantTests()
     {
-        var (clock, grain, grains) = (new SimClock(), Substitute.For<ILockGrain>(), Substitute.For<IGrainFactory>());
-        grains.ReturnsForAll(grain);
-        grain.ReturnsForAll(call => new ValueTask<AcquireResult>(OnAcquire(call.Arg<AcquireCall>())));
-        grain.ReturnsForAll(_ => new ValueTask<RenewResult>(_confirmation.Task));
-        grain.ReturnsForAll(call =>
+        var (clock, grains) = (new SimClock(), Substitute.For<IGrainFactory>());
+        grains.ReturnsForAll(_grain);
+        _grain.ReturnsForAll(call => new ValueTask<AcquireResult>(OnAcquire(call.Arg<AcquireCall>())));
+        _grain.ReturnsForAll(_ => new ValueTask<RenewResult>(_confirmation.Task));
+        _grain.ReturnsForAll(call =>
         {
             _released.Enqueue(call.ArgAt<Guid>(0));
             return new ValueTask<ReleaseResult>(new ReleaseResult { Outcome = ReleaseOutcome.Released });
@@ -76,6 +77,22 @@ public sealed class DoubleGrantTests : IDisposable
 
         Assert.Equal(LockOutcome.Ended, reply.Outcome);
         Assert.Equal([_pushed.LeaseId, _other.LeaseId], ReleasedAfterLateAnswers());
+    }
+
+    /// <summary>The cancellation may reach a standby before the grain runs the call.</summary>
+    [Fact]
+    public async Task Grant_ThatArrivesAfterItsCallWasCancelled_IsReleased()
+    {
+        var answer = new TaskCompletionSource<AcquireResult>();
+        _grain.ReturnsForAll(_ => new ValueTask<AcquireResult>(answer.Task));
+        using var cancellation = new CancellationTokenSource();
+        var acquiring = _acquire.RunAsync(cancellation.Token).AsTask();
+        await cancellation.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => acquiring.Soon());
+
+        answer.SetResult(Granted(_other with { Confirmed = true }));
+
+        await Poll.UntilAsync(() => _released.Contains(_other.LeaseId), "the release", TimeSpan.FromSeconds(30));
     }
 
     private static AcquireResult Granted(GrantNotice grant) => new() { Outcome = LockOutcome.Granted, Grant = grant };
