@@ -11,6 +11,9 @@ internal readonly record struct Seeds(int First, int Last)
 
     public int Count => Last - First + 1;
 
+    /// <summary>Whether they are too few to require that their runs have reached every situation.</summary>
+    public bool AreFew => Count < 10;
+
     /// <summary>The range that the environment asks for, or another one.</summary>
     public static Seeds AskedForOr(string range) => Parse(Environment.GetEnvironmentVariable(Variable) ?? range);
 

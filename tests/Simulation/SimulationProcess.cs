@@ -4,8 +4,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Simulation;
 
-/// <summary>A process that runs one range of seeds after another, so that their code is compiled only once. A range
-/// that fails ends it, and the next range gets a new one.</summary>
+/// <summary>A process that runs one range of seeds after another, so that their code is compiled only once. If it
+/// crashes, the next range gets a new one.</summary>
 public sealed class SimulationProcess : IDisposable
 {
     private Process? _process;
@@ -15,14 +15,21 @@ public sealed class SimulationProcess : IDisposable
     /// <param name="arguments">The arguments of <see cref="Program"/>.</param>
     public async Task<string> RunAsync(params string[] arguments)
     {
+        var (hasPassed, report) = await TryRunAsync(string.Join(' ', arguments));
+        return hasPassed ? report : throw new Xunit.Sdk.XunitException(report);
+    }
+
+    /// <summary>Runs seeds that may fail.</summary>
+    public async Task<(bool HasPassed, string Report)> TryRunAsync(string arguments)
+    {
         var process = _process ??= Start();
-        await process.StandardInput.WriteLineAsync(string.Join(' ', arguments));
+        await process.StandardInput.WriteLineAsync(arguments);
         var report = new StringBuilder();
         while (await process.StandardOutput.ReadLineAsync() is { } line)
         {
-            if (line == Program.Passed)
+            if (line is Program.Passed or Program.Failed)
             {
-                return $"{report}";
+                return (line == Program.Passed, $"{report}");
             }
 
             report.AppendLine(line);
@@ -30,7 +37,7 @@ public sealed class SimulationProcess : IDisposable
 
         report.Append(await _errors);
         Dispose();
-        throw new Xunit.Sdk.XunitException($"{report}");
+        return (false, $"{report}");
     }
 
     public void Dispose()

@@ -1,3 +1,4 @@
+using LockActors.Simulation.Stores;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -21,7 +22,7 @@ internal sealed class RestoreSimulation
     /// scope.</summary>
     public const int FirstSeedWithScopesAndPermits = 403_000_001;
 
-    public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan GracePeriod = RedisConnection.GracePeriodLength;
     public static readonly TimeSpan StoreLatency = TimeSpan.FromMilliseconds(2);
 
     private const int Keys = 5;
@@ -43,7 +44,7 @@ internal sealed class RestoreSimulation
         TrueTime = new(Simulator, Simulator.NewClock(0, TimeSpan.Zero), "true time");
         Trail = hasTrail ? new(Simulator, mostLines: int.MaxValue) : null;
         Checker = new(Simulator, Trail);
-        Redis = new(Simulator);
+        Redis = new(Simulator, Trail, new());
         Grains = new(this);
         HasStandbys = Simulator.Chance(0.8);
         LongestTtl = Simulator.Chance(0.3) ? Simulator.Between(31, 70) : LockRequest.DefaultTtl;
@@ -204,9 +205,9 @@ internal sealed class RestoreSimulation
                 await DelayAsync(length);
                 break;
             case SiloFault.CutFromRedis:
-                victim.Store.IsCut = true;
+                victim.Link.IsCut = true;
                 await DelayAsync(length);
-                victim.Store.IsCut = false;
+                victim.Link.IsCut = false;
                 victim.Table.OnSilenceEnded();
                 break;
             case SiloFault.Rebalance:

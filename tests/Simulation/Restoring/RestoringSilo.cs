@@ -4,6 +4,7 @@ using LockActors.Actors.Monitoring;
 using LockActors.Contracts;
 using LockActors.Engine;
 using LockActors.Grains;
+using LockActors.Simulation.Stores;
 
 namespace LockActors.Simulation.Restoring;
 
@@ -20,7 +21,8 @@ internal sealed class RestoringSilo : IRestorePeers
         _run = run;
         Self = SiloAddress.New(IPAddress.Loopback, number, number);
         Node = new(run.Simulator, run.Simulator.NewClock(0.0049, TimeSpan.Zero), $"silo {number}");
-        Store = new(run, Node);
+        Link = new(run, Node);
+        Store = new(run.Redis, Link, firstPoll: run.Simulator.Between(0, 1));
         Table = new(LockLimits.Default, Store, LockActor.Memory, Node, new ProcessMonitor(Node, audit: run.Log))
         {
             Service = 1,
@@ -38,6 +40,8 @@ internal sealed class RestoringSilo : IRestorePeers
 
     public Node Node { get; }
 
+    public RedisLink Link { get; }
+
     public RedisConnection Store { get; }
 
     public ActorTable Table { get; }
@@ -47,7 +51,7 @@ internal sealed class RestoringSilo : IRestorePeers
     public SiloStatus Status { get; set; } = SiloStatus.Active;
 
     /// <summary>Whether it is a member whose keys need standbys.</summary>
-    public bool IsFailing => Status != SiloStatus.Dead && (Node.IsGone || Node.IsFrozen || Store.IsCut);
+    public bool IsFailing => Status != SiloStatus.Dead && (Node.IsGone || Node.IsFrozen || Link.IsCut);
 
     public bool MayServeAsStandby => _standby.MayGrant;
 

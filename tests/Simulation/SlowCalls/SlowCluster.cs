@@ -1,6 +1,5 @@
 using LockActors.Contracts;
 using LockActors.Engine;
-using LockActors.Simulation.Unrouted;
 using LockActors.TestKit;
 
 namespace LockActors.Simulation.SlowCalls;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using LockActors.Contracts;
 using LockActors.Grains;
-using LockActors.Simulation.Standby;
 using LockActors.TestKit;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;

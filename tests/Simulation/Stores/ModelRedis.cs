@@ -1,0 +1,129 @@
+using LockActors.Actors;
+using LockActors.Engine;
+using LockActors.Redis;
+using LockActors.TestKit;
+
+namespace LockActors.Simulation.Stores;
+
+/// <summary>One Redis without persistence, with the marker and the extension key of <c>probe-server.lua</c>.</summary>
+internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatter formatter)
+{
+    private readonly Dictionary<LockKey, SimLeaseStore> _keys = [];
+
+    /// <summary>Each key as it was before its last write.</summary>
+    private readonly Dictionary<LockKey, SimLeaseStore> _replica = [];
+    private readonly HashSet<LockKey> _unwrittenSinceFailover = [];
+    private TimeSpan _since;
+    private TimeSpan _extendedUntil;
+    private int _lastProlongedLoss;
+
+    /// <summary>Raised for each write that has taken effect.</summary>
+    public event Action<StoreEffect>? Written;
+
+    /// <summary>Raised with the address of a process whose cached lease another process wants.</summary>
+    public event Action<ushort, LockKey>? Wanted;
+
+    public TimeSpan Now => simulator.Now;
+
+    public bool IsDown { get; set; }
+
+    public int Losses { get; private set; }
+
+    public int ProlongedLosses { get; private set; }
+
+    /// <summary>Null until the first probe after a loss.</summary>
+    public string? Marker { get; private set; }
+
+    public SimLeaseStore this[LockKey key] => _keys.TryGetValue(key, out var leases) ? leases : _keys[key] = new();
+
+    public StoredState Load(Node process, LockKey key)
+    {
+        trail?.Add($"    {key}: {process} loads {Describe(key)}");
+        var state = this[key].Load(Now);
+        return _unwrittenSinceFailover.Contains(key) && state.Lease is { Lease.IsOfGroup: true } shared
+            ? new(IsKnown: true, shared with { MayHaveEnded = true }, state.Fence)
+            : state;
+    }
+
+    /// <param name="reclaims">Whether it is an extension in a grace period.</param>
+    public StoreReply Apply(Node process, LockKey key, in StoreEffect effect, bool reclaims = false)
+    {
+        var before = this[key].Copy();
+        var reply = reclaims ? this[key].ExtendInGracePeriod(effect, Now) : this[key].Apply(effect, Now);
+        var isCheck = effect is { Verb: StoreVerb.Extend, Ttl.Ticks: 0 };
+        if (reply.Outcome == StoreOutcome.Done && !isCheck)
+        {
+            _replica[key] = before;
+            _unwrittenSinceFailover.Remove(key);
+            Written?.Invoke(effect);
+        }
+
+        trail?.Add(
+            $"    {key}: {process} {formatter.Format(effect)} => {reply.Outcome}"
+            + $"{(reply.Outcome == StoreOutcome.Refused ? $" {reply.Refusal.Kind}" : "")}; now {Describe(key)}");
+        var tag = this[key].LeaseAt(Now).Tag;
+        if (tag.MayBeIdle
+            && (isCheck || reply is { Outcome: StoreOutcome.Refused, Refusal.Kind: StoreRefusalKind.HeldByOther }))
+        {
+            Wanted?.Invoke(tag.Address, key);
+            return reply with { Refusal = reply.Refusal with { Tag = tag } };
+        }
+
+        return reply;
+    }
+
+    public void Note(string text) => trail?.Add(text);
+
+    /// <summary>Continues with a replica that lacks the last write of each key.</summary>
+    public void FailOver()
+    {
+        var replica = _replica.ToList();
+        RestartEmpty();
+        foreach (var (key, leases) in replica)
+        {
+            _keys[key] = leases;
+            _replica[key] = leases.Copy();
+            _unwrittenSinceFailover.Add(key);
+        }
+    }
+
+    public void RestartEmpty()
+    {
+        _keys.Clear();
+        _replica.Clear();
+        _extendedUntil = default;
+        Marker = null;
+        IsDown = false;
+        Losses++;
+    }
+
+    /// <param name="limit">The total length to which the caller extends the grace period.</param>
+    /// <param name="certainFor">For how long it must last in any case.</param>
+    public RestartProbeResult Probe(TimeSpan limit, TimeSpan certainFor)
+    {
+        var now = simulator.Now;
+        if (Marker is null)
+        {
+            _since = now;
+            Marker = $"run{Losses} {now.Ticks}";
+        }
+
+        var wanted = new[] { now + GracePeriodExtender.Step, _since + limit }.Min();
+        wanted = new[] { wanted, now + certainFor }.Max();
+        if (wanted > now && wanted > _extendedUntil)
+        {
+            _extendedUntil = wanted;
+            ProlongedLosses += _lastProlongedLoss == Losses ? 0 : 1;
+            _lastProlongedLoss = Losses;
+        }
+
+        return new(Marker, now - _since, Uptime: null, ShowsFailovers: true)
+        {
+            ExtendedFor = new(Math.Clamp((_extendedUntil - now).Ticks, 0, GracePeriodExtender.Step.Ticks)),
+        };
+    }
+
+    private string Describe(LockKey key) => this[key].Load(Now).Lease is { } lease
+        ? $"epoch {lease.TokenBlock} {formatter.Format(lease)}"
+        : $"free, fencing counter {this[key].Fence}";
+}

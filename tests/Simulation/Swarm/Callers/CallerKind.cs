@@ -1,0 +1,10 @@
+namespace LockActors.Simulation.Swarm;
+
+internal enum CallerKind
+{
+    OrleansClient,
+    Grain,
+    Http,
+    Protocol,
+    Direct,
+}

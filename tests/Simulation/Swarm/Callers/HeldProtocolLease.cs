@@ -1,0 +1,108 @@
+using LockActors.Contracts;
+using LockActors.Engine;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>A lease that its <see cref="ProtocolCaller"/> renews by itself.</summary>
+internal sealed class HeldProtocolLease(
+    ProtocolCaller caller, Claim claim, AcquireCall call, GrantNotice grant, TimeSpan sentAt) : HeldLock(caller, claim)
+{
+    private GrantNotice _grant = grant;
+    private TimeSpan _validUntil = EndOfValidity(sentAt, grant.ValidFor);
+    private bool _isOver;
+
+    public override long Token => _grant.Token;
+
+    public override TimeSpan ValidFor => _isOver ? TimeSpan.Zero : TimeMath.Later(_validUntil, Now) - Now;
+
+    private TimeSpan Now => Caller.Node.Monotonic();
+
+    private ProtocolCaller Protocol => (ProtocolCaller)Caller;
+
+    /// <summary>Repeats the acquire, as a caller does that has missed its answer, and then renews the lease.</summary>
+    public async Task KeepAsync()
+    {
+        await Caller.CatchAsync(async () =>
+        {
+            var repeated = await Protocol.RetryAsync(
+                () => Protocol.LockGrain.AcquireAsync(call), static result => result.Outcome == LockOutcome.Unavailable);
+            if (ValidFor > TimeSpan.Zero && Claim.Reader is null && Claim.Mode == call.Mode)
+            {
+                Checker.OnRepeated(Claim, isSameGrant: repeated.Grant?.LeaseId == _grant.LeaseId, $"{repeated.Outcome}");
+            }
+        });
+        while (ValidFor > TimeSpan.Zero)
+        {
+            await Task.Delay(ValidFor / 3, Caller.Node);
+            await Caller.CatchAsync(RenewAsync);
+            if (ValidFor < TimeSpan.FromMilliseconds(100))
+            {
+                break;
+            }
+        }
+
+        await Task.Delay(ValidFor, Caller.Node);
+        Lose();
+    }
+
+    protected override async Task<bool> UpgradeAsync(TimeSpan wait, CancellationToken cancellationToken)
+    {
+        var upgrade = call with { RequestId = RequestId.New().Value, Raises = _grant.LeaseId, Wait = wait };
+        if (ValidFor == TimeSpan.Zero)
+        {
+            throw new OperationCanceledException();
+        }
+
+        if (await Protocol.PollAsync(upgrade, cancellationToken) is not var (writer, upgradeSentAt))
+        {
+            return false;
+        }
+
+        _grant = writer;
+        _validUntil = EndOfValidity(upgradeSentAt, writer.ValidFor);
+        return true;
+    }
+
+    protected override async Task<bool> SendReleaseAsync()
+    {
+        _isOver = true;
+        var request = Claim.Reader is null ? call.RequestId : (Guid?)null;
+        var result = await Protocol.RetryAsync(
+            () => Protocol.LockGrain.ReleaseAsync(_grant.LeaseId, request),
+            static result => result.Outcome == ReleaseOutcome.Unavailable);
+        return result.Outcome == ReleaseOutcome.Released;
+    }
+
+    private static TimeSpan EndOfValidity(TimeSpan sentAt, TimeSpan validFor) =>
+        sentAt + (validFor * 0.99) - TimeSpan.FromMilliseconds(2);
+
+    private async Task RenewAsync()
+    {
+        var renewedAt = Now;
+        if (ValidFor == TimeSpan.Zero)
+        {
+            return;
+        }
+
+        var result = await Protocol.RetryAsync(
+            () => Protocol.LockGrain.RenewAsync(_grant.LeaseId, call.Ttl),
+            static result => result.Outcome == RenewOutcome.Unavailable);
+        if (result.Outcome != RenewOutcome.Renewed)
+        {
+            Lose();
+        }
+        else if (ValidFor > TimeSpan.Zero)
+        {
+            _validUntil = EndOfValidity(renewedAt, result.ValidFor);
+        }
+    }
+
+    private void Lose()
+    {
+        if (!_isOver)
+        {
+            _isOver = true;
+            Checker.OnLost(Claim);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+using LockActors.Engine;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>The safety rules, which each grant and each renewal must keep: promises 1 to 3.</summary>
+internal sealed class GrantRules(World world, History history)
+{
+    private TimeSpan Now => world.Simulator.Now;
+
+    /// <summary>A grant whose validity is over when it arrives promises nothing.</summary>
+    public void Check(Claim grant)
+    {
+        if (grant.Held!.ValidFor > TimeSpan.Zero)
+        {
+            CheckExclusion(grant);
+            if (grant.Saved is null)
+            {
+                CheckMinHolds(grant);
+                CheckToken(grant);
+            }
+            else
+            {
+                CheckResumption(grant);
+            }
+        }
+    }
+
+    public void CheckThirdPartyLock()
+    {
+        foreach (var holder in history.Holders)
+        {
+            Report(Rule.Exclusion, holder, holder, $"a third-party client took the key beside {holder}");
+        }
+    }
+
+    public void CheckValidity(Claim claim, TimeSpan validFor)
+    {
+        // A holder that joins a lease, or finds it again after a fault, may get the longer TTL of that lease.
+        var hasOwnTtl = !claim.Origin.SharesLease && world.Faults.IsEmpty && !history.PassesLeasesOn;
+        if (hasOwnTtl && validFor > (claim.Ttl * 0.99) - TimeSpan.FromMicroseconds(1999))
+        {
+            world.Report.Add(Rule.Validity, $"{claim} is valid for {validFor} of {claim.Ttl}");
+        }
+
+        if (world.Store.Lease is { } lease && lease.Token.Value == claim.Token && claim.Caller.Node.EndOf(validFor) > Now + lease.Left)
+        {
+            world.Report.AddUnlessExcused(
+                history.DataLossesOf(claim, Now) is not [] ? Excuse.AwaitsRestore : history.MayBeRevoked(claim, Now) ? Excuse.Revoke : null,
+                Rule.Validity,
+                $"{claim} is valid for {validFor}, but the store keeps its lease only for {lease.Left}");
+        }
+
+        var renewedAt = claim.ValidUntil - TimeMath.Later(claim.Ttl, (claim.LongestValidity * 1.01) + Checker.SampleInterval);
+        var revoke = history.Revokes.Find(revoke => revoke.HasSucceeded && revoke.Token == claim.Token
+            && claim.AnsweredAt < revoke.AskedAt && renewedAt > revoke.AnsweredAt + History.Lag);
+        if (revoke is not null)
+        {
+            world.Report.AddUnlessExcused(
+                history.DataLossesOf(claim, Now) is [] ? null : Excuse.RevokeUndone,
+                Rule.RevokeNoticed,
+                $"{claim} was renewed after its revoke at {revoke.AnsweredAt.TotalSeconds:0.000}");
+        }
+    }
+
+    private void CheckExclusion(Claim grant)
+    {
+        var others = history.Holders.Where(other => !grant.HasHolderOf(other)).ToList();
+        if (history.ThirdPartyLocks.Exists(held => held.Until > Now))
+        {
+            Report(Rule.Exclusion, grant, grant, $"{grant} was granted beside a third-party client");
+        }
+
+        if (grant.FitsBeside(others))
+        {
+            return;
+        }
+
+        var entitled = others.FindAll(other => ExcuseOf(grant, other) is null);
+        var rival = grant.FitsBeside(entitled) ? others.Except(entitled).First() : entitled.Find(grant.ConflictsWith) ?? entitled[0];
+        var rule = (grant.Mode, rival.Mode) switch
+        {
+            (LockMode.Semaphore, LockMode.Semaphore) => Rule.Permits,
+            (LockMode.Upgradeable, LockMode.Upgradeable) => Rule.OneUpgradeable,
+            _ => Rule.Exclusion,
+        };
+        Report(rule, grant, rival, $"{grant} was granted beside {string.Join(" and ", others)}");
+    }
+
+    private void CheckMinHolds(Claim grant)
+    {
+        foreach (var kept in history.Claims.Where(other => other is { State: ClaimState.Released, Reader: null }
+            && Now < other.AskedAt + (other.Options.MinHold * 0.98) && grant.ConflictsWith(other)))
+        {
+            Report(Rule.MinHold, grant, kept, $"{grant} was granted within the MinHold of {kept}");
+        }
+    }
+
+    private void CheckToken(Claim grant)
+    {
+        foreach (var earlier in history.Claims.Where(other => other is { WasGranted: true, Saved: null } && other != grant))
+        {
+            var isSameHolder = grant.HasHolderOf(earlier) && grant.Reader is null;
+            var mayShareToken = isSameHolder || (grant.IsReader && earlier.IsReader);
+            if (grant.Token == earlier.Token && !mayShareToken)
+            {
+                Report(Rule.TokensDiffer, grant, grant, $"{grant} has the token of {earlier}");
+            }
+            else if (grant.Token < earlier.Token && earlier.ValidUntil > earlier.AnsweredAt
+                && (grant.ConflictsWith(earlier) || grant.Mode == LockMode.Exclusive))
+            {
+                Report(Rule.TokensRise, grant, grant, $"{grant} came after {earlier}");
+            }
+        }
+
+        if (grant.IsReader && !history.Claims.Exists(static other => other.Mode == LockMode.Upgradeable)
+            && history.Holders.FirstOrDefault(other => other.IsReader && other.Token != grant.Token) is { } reader)
+        {
+            Report(Rule.ReadersToken, grant, reader, $"{grant} reads beside {reader}");
+        }
+    }
+
+    private void CheckResumption(Claim resume)
+    {
+        var released = history.Claims.Find(other => other.Origin == resume.Origin && other.State == ClaimState.Released);
+        if (released is not null && resume.Options.ReentrancyScope.IsNone
+            && resume.Origin.AnsweredAt + resume.Origin.Options.MinHold + History.Lag < released.ReleasedAt)
+        {
+            var excuse = history.MayHaveUnknownHolders(resume, Now) ? Excuse.ResumeAmongUnknownHolders
+                : history.DataLossesOf(resume, Now) is not [] ? Excuse.ReturnedLease
+                : null;
+            world.Report.AddUnlessExcused(excuse, Rule.Resumption, $"{resume} was resumed after its release");
+        }
+    }
+
+    private void Report(Rule rule, Claim grant, Claim rival, string text) =>
+        world.Report.AddUnlessExcused(ExcuseOf(grant, rival), rule, text);
+
+    private Excuse? ExcuseOf(Claim grant, Claim rival) =>
+        history.MayBeRevoked(grant, Now) || history.MayBeRevoked(rival, Now) ? Excuse.Revoke
+        : IsResumedAmongUnknownHolders(grant) || IsResumedAmongUnknownHolders(rival) ? Excuse.ResumeAmongUnknownHolders
+        : HadNoRestorer(grant) || HadNoRestorer(rival) ? Excuse.LeaseNotRestored
+        : null;
+
+    private bool IsResumedAmongUnknownHolders(Claim claim) =>
+        claim is { Saved: not null, Mode: LockMode.Semaphore or LockMode.Upgradeable }
+        && history.MayHaveUnknownHolders(claim, Now);
+
+    /// <summary>The cases of "When a lease is not restored" in docs/stores/REDIS.md.</summary>
+    private bool HadNoRestorer(Claim claim) => history.DataLossesOf(claim, Now).Exists(loss =>
+    {
+        var faults = world.Faults.During(loss.From, loss.Until + (2 * History.RetryTime));
+        bool HasFailed(Node process) => history.Ends.GetValueOrDefault(process, TimeMath.Never) <= loss.Until + (2 * History.RetryTime)
+            || faults.Exists(fault => fault.Victim == process && !fault.IsOfMessage);
+
+        return claim.Caller.Service is not null
+            ? HasFailed(claim.Origin.Caller.Node)
+            : world.Cluster.Silos.Where(silo => silo.HostsLocks && silo.StartedAt < loss.From).All(silo => HasFailed(silo.Node));
+    });
+}

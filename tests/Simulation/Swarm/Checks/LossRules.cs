@@ -1,0 +1,79 @@
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>The rules for a holder that is told that it has no lock: promises 6, 10 and 11.</summary>
+internal sealed class LossRules(World world, History history)
+{
+    /// <summary>A release gives up after this time.</summary>
+    private static readonly TimeSpan CleanupTimeout = new Client.LockClientOptions().CleanupTimeout;
+
+    private readonly Outages _outages = new(world);
+
+    private TimeSpan Now => world.Simulator.Now;
+
+    /// <summary>The service has refused a renewal, or no renewal has succeeded in time.</summary>
+    public void CheckLoss(Claim claim)
+    {
+        var hasExpired = Now >= claim.ValidUntil - History.Lag;
+        var excuse = ExcuseOfDenial(claim) ?? (hasExpired ? ExcuseOfExpiry(claim) : null);
+        world.Report.AddUnlessExcused(
+            excuse, RuleOf(claim), $"{claim} has lost its lock, which was valid until {claim.ValidUntil.TotalSeconds:0.000}");
+    }
+
+    public void CheckDeniedRelease(Claim claim)
+    {
+        if (Now < claim.ValidUntil - History.Lag && claim.LostAt > claim.ReleasedAt && claim.Caller.IsRunning)
+        {
+            // The release of a caller without a handle gives up after a few attempts.
+            var isUnanswered = world.Faults.During(claim.ReleasedAt, Now) is not []
+                && (Now - claim.ReleasedAt > CleanupTimeout * 0.98 || !claim.Caller.HasHandles);
+            world.Report.AddUnlessExcused(
+                isUnanswered ? Excuse.UnansweredRelease : ExcuseOfDenial(claim),
+                Rule.ReleaseSucceeds,
+                $"{claim} was told at its release that it held no lock");
+        }
+    }
+
+    public void CheckDeniedResume(Claim resume)
+    {
+        if (resume.Saved is { State: ClaimState.Detached } saved && Now < saved.ValidUntil - History.Lag)
+        {
+            world.Report.AddUnlessExcused(ExcuseOfDenial(saved), RuleOf(saved), $"{saved} could not be resumed");
+        }
+    }
+
+    /// <summary>Why a service may deny that a claim holds the lock, although it is valid.</summary>
+    public Excuse? ExcuseOfDenial(Claim claim)
+    {
+        if (history.MayBeRevoked(claim, Now))
+        {
+            return Excuse.Revoke;
+        }
+
+        var losses = history.DataLossesOf(claim, Now);
+        if (losses is [])
+        {
+            return null;
+        }
+
+        var faults = world.Faults.During(claim.Origin.AskedAt - History.RetryTime, Now);
+        return claim.Caller.Service is { } process
+            ? faults.Exists(fault => fault.Victim == process) ? Excuse.LeaseNotRestored : null
+            : faults.Exists(static fault => fault.Kind is Switch.SiloKills or Switch.Shutdowns) ? Excuse.LostWithItsSilo
+            : null;
+    }
+
+    /// <summary>A holder renews when a third of its TTL is over.</summary>
+    private Excuse? ExcuseOfExpiry(Claim claim)
+    {
+        var from = Now - claim.Ttl;
+        return _outages.Of(claim.Caller, from, Now, isAcquire: false).FirstOrDefault()?.Excuse
+            ?? (claim.Options.Ttl * 2 / 3 < Outages.FailoverTime && world.Faults.During(from, Now) is not []
+                ? Excuse.SlowFailover
+                : null);
+    }
+
+    private Rule RuleOf(Claim claim) => world.Faults.During(claim.Origin.AskedAt, Now)
+        .Exists(static fault => fault.Kind is Switch.SiloKills or Switch.Shutdowns or Switch.Deactivations)
+        ? Rule.Durability
+        : Rule.Isolation;
+}

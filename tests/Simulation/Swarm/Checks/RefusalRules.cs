@@ -1,0 +1,135 @@
+using LockActors.Engine;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>The rules for a caller that does not get the lock, or gets it late: promises 4, 6, 7 and 9.</summary>
+internal sealed class RefusalRules(World world, History history, Obstacles obstacles)
+{
+    /// <summary>The store sends no notifications, so the waiters of another lock service poll it.</summary>
+    private static readonly TimeSpan HealthyPatience = TimeSpan.FromSeconds(1.6);
+
+    private readonly List<Obstacle> _obstacles = [.. obstacles.All];
+    private readonly Outages _outages = new(world);
+
+    public void Check()
+    {
+        foreach (var claim in history.Claims.Where(static claim => claim.Saved is null && claim.AnsweredAt < TimeMath.Never))
+        {
+            var around = _obstacles.FindAll(each => each.Claim != claim && each.Overlaps(claim.AskedAt, claim.AnsweredAt));
+            if (claim.State == ClaimState.Refused)
+            {
+                world.Report.Refusals++;
+                CheckRefusal(claim, around);
+            }
+
+            CheckProgress(claim, around);
+        }
+    }
+
+    /// <summary>If the other claims do not fit together, one of them waits, and a request must not pass it.</summary>
+    private static bool KeepOut(Claim claim, List<Obstacle> around)
+    {
+        var others = around.Select(static each => each.Claim!);
+        return around.Exists(static each => each.IsTotal) || others.Append(claim).Any(one => !one.FitsBeside(others));
+    }
+
+    private void CheckRefusal(Claim claim, List<Obstacle> around)
+    {
+        if (OuterHoldOf(claim) is { } outer)
+        {
+            var excuse = history.MayBeRevoked(outer, claim.AnsweredAt)
+                ? Excuse.Revoke
+                : around.Find(static each => each.IsTotal)?.Excuse ?? ExcuseOfTimeout(claim);
+            world.Report.AddUnlessExcused(excuse, Rule.Reentry, $"{claim} was refused beside {outer}", claim.AnsweredAt);
+            return;
+        }
+
+        var present = around.FindAll(static each => each.Excuse is null);
+        if (!KeepOut(claim, present))
+        {
+            world.Report.AddUnlessExcused(
+                ExcuseOfRefusal(claim, present, around), RuleOfRefusal(claim), $"{claim} was refused; {Stored(claim)}", claim.AnsweredAt);
+        }
+    }
+
+    private Excuse? ExcuseOfRefusal(Claim claim, List<Obstacle> present, List<Obstacle> around)
+    {
+        var counted = present.ToList();
+        foreach (var obstacle in around.Except(present).OrderBy(static each => each.Until))
+        {
+            counted.Add(obstacle);
+            if (KeepOut(claim, counted))
+            {
+                return obstacle.Excuse;
+            }
+        }
+
+        return around.Exists(each => history.MayBeRevoked(each.Claim!, claim.AnsweredAt)) ? Excuse.Revoke
+            : ExcuseOfTimeout(claim);
+    }
+
+    /// <summary>A wait may time out in an outage, but a try-acquire must not be refused for one.</summary>
+    private Excuse? ExcuseOfTimeout(Claim claim) => claim.Options.Wait == TimeSpan.Zero
+        ? null
+        : _outages.Of(claim.Caller, claim.AskedAt, claim.AnsweredAt, isAcquire: true).FirstOrDefault()?.Excuse;
+
+    /// <summary>A hold of the claim's scope that was valid for all of its call.</summary>
+    private Claim? OuterHoldOf(Claim claim) => claim.Reader is not null ? null : history.Claims.Find(other =>
+        other.HasHolderOf(claim) && other.WasGranted && other.AnsweredAt < claim.AskedAt
+        && claim.AnsweredAt < new[] { other.ReleasedAt, other.DoneAt, other.LostAt, other.ValidUntil }.Min());
+
+    /// <summary>Names the promise by what has kept the caller out.</summary>
+    private Rule RuleOfRefusal(Claim claim) => claim.StoredAtAnswer is not { } lease ? Rule.JustifiedRefusal
+        : history.Claims.Exists(other => other.WasGranted && other.Token == lease.Token.Value) ? Rule.ReleaseFrees
+        : Rule.NoOrphanedLease;
+
+    private static string Stored(Claim claim) => claim.StoredAtAnswer is { } lease
+        ? $"the store had token {lease.Token.Value} for {lease.Left.TotalSeconds:0.0} s more"
+        : "the store had no lease";
+
+    /// <summary>Other waiters do not count, or the waiters of a free lock would excuse each other.</summary>
+    private void CheckProgress(Claim claim, List<Obstacle> around)
+    {
+        var until = TimeMath.Earlier(claim.AnsweredAt, claim.AskedAt + claim.Options.Wait);
+        var patience = world.Faults.During(claim.AskedAt - Outages.FailoverTime, until) is [] ? HealthyPatience : Outages.FailoverTime;
+        var blocks = around.Where(static each => each is { Excuse: null } and not { Claim.WasGranted: false })
+            .Select(each => each.Claim is { } holder && !MayGetGrantLate(holder) ? each with { From = holder.AnsweredAt } : each)
+            .ToList();
+        if (FindGap(claim.AskedAt, until, blocks, patience) is not { } since)
+        {
+            return;
+        }
+
+        var excuse = around.Where(static each => each.Excuse is not null)
+            .Concat(_outages.Of(claim.Caller, claim.AskedAt, until, isAcquire: true))
+            .FirstOrDefault(each =>
+            {
+                blocks.Add(each);
+                since = FindGap(claim.AskedAt, until, blocks, patience) ?? TimeMath.Never;
+                return since == TimeMath.Never;
+            })?.Excuse;
+        world.Report.AddUnlessExcused(
+            excuse, Rule.Progress, $"{claim} has waited for a lock that was free from {since.TotalSeconds:0.000} on", until);
+    }
+
+    /// <summary>Whether a holder may have had the lock long before it knew.</summary>
+    private bool MayGetGrantLate(Claim holder) =>
+        _outages.Of(holder.Caller, holder.AskedAt, holder.AnsweredAt, isAcquire: false).Any();
+
+    /// <returns>The start of the first time without an obstacle that is longer than the patience; null if none is.
+    /// </returns>
+    private static TimeSpan? FindGap(TimeSpan from, TimeSpan until, List<Obstacle> blocks, TimeSpan patience)
+    {
+        foreach (var block in blocks.OrderBy(static each => each.From))
+        {
+            if (TimeMath.Earlier(block.From, until) - from > patience)
+            {
+                return from;
+            }
+
+            from = TimeMath.Later(from, block.Until);
+        }
+
+        return until - from > patience ? from : null;
+    }
+}

@@ -1,0 +1,78 @@
+using LockActors.Actors;
+using LockActors.TestKit;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>A few flows of work use the lock while faults strike. When all of that is over, the lock must be free.
+/// </summary>
+internal sealed class Episode(World world, int number)
+{
+    private static readonly TimeSpan MessageFaultsLast = TimeSpan.FromSeconds(10);
+
+    private readonly Random _random = world.Settings.RandomOf($"episode {number}");
+
+    public async Task RunAsync()
+    {
+        world.MessageFaults.Until = world.Simulator.Now + MessageFaultsLast;
+        var flows = Enumerable.Range(0, _random.Next(2, 7)).Select(RunFlowAsync).ToList();
+        await Task.WhenAll([.. flows, world.FaultInjector.RunAsync(number), RevokeAsync()]);
+        await world.DelayUntilAsync(() => world.Checker.SettlesAt);
+
+        // A probe refreshes the memory of an activation, so some episodes leave that stale for the next one.
+        if ((world.Store.Lease is not null || _random.Chance(0.6)) && !await ProbeAsync())
+        {
+            await world.DelayUntilAsync(() => world.Checker.LeasesExpireAt);
+            await ProbeAsync();
+        }
+
+        if (world.Settings.Has(Switch.LongIdleTimes) && _random.Chance(0.5))
+        {
+            await IdleAsync();
+        }
+    }
+
+    private async Task RunFlowAsync(int flow)
+    {
+        var random = world.Settings.RandomOf($"flow {number}.{flow}");
+        await world.DelayAsync(random.Between(0, flow == 0 ? 1 : random.Chance(0.7) ? 6 : 14));
+        await new Flow(world, random).RunAsync();
+    }
+
+    private async Task RevokeAsync()
+    {
+        var random = world.Settings.RandomOf($"revoke {number}");
+        if (world.Settings.Has(Switch.Revokes) && random.Chance(0.7))
+        {
+            await world.DelayAsync(random.Between(0, 12));
+            if (random.OneOf(world.Checker.Holders) is { } holder && world.Callers.Choose(random) is { } caller)
+            {
+                await caller.RevokeAsync(random.Chance(0.7) ? holder.Token : null);
+            }
+        }
+    }
+
+    private async Task<bool> ProbeAsync()
+    {
+        if (world.Callers.Choose(_random) is not { } caller
+            || await caller.TryAcquireAsync(new() { Wait = TimeSpan.Zero, Ttl = TimeSpan.FromSeconds(10) }) is not { } held)
+        {
+            return false;
+        }
+
+        await held.ReleaseAsync();
+        return true;
+    }
+
+    private async Task IdleAsync()
+    {
+        await world.DelayUntilAsync(() => world.Checker.LeasesExpireAt);
+        await world.DelayAsync(3 * LockActor.Memory);
+        foreach (var silo in world.Cluster.Running.Where(static silo => silo.HostsLocks))
+        {
+            if (world.Store.Lease is null && silo.Actors.Find(Some.Key) is not null)
+            {
+                world.Report.Add(Rule.IdleActorsEnd, $"{silo} still has an actor of the free lock");
+            }
+        }
+    }
+}

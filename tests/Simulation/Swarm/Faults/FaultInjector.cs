@@ -1,0 +1,208 @@
+using LockActors.Engine;
+using LockActors.TestKit;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>Injects the faults that strike once: one in each episode, or two that coincide or follow each other.
+/// </summary>
+internal sealed class FaultInjector(World world)
+{
+    private (Node Process, Action Pause)? _atNextStoreCall;
+
+    private Cluster Cluster => world.Cluster;
+
+    private TimeSpan Now => world.Simulator.Now;
+
+    public async Task RunAsync(int episode)
+    {
+        var random = world.Settings.RandomOf($"faults {episode}");
+        await world.DelayAsync(random.Between(0, 5));
+        var duration = Inject($"first fault {episode}");
+        var (coincides, follows) = (random.Chance(0.7), random.Chance(0.7));
+        await Task.WhenAll(
+            coincides && world.Settings.Has(Switch.CoincidingFaults)
+                ? InjectAfterAsync(random.Chance(0.5) ? TimeSpan.Zero : duration * random.NextDouble(), "coinciding")
+                : Task.CompletedTask,
+            follows && world.Settings.Has(Switch.FaultsAfterRecovery)
+                ? InjectAfterAsync(duration + random.Between(0, 1.5), "following")
+                : Task.CompletedTask);
+
+        async Task InjectAfterAsync(TimeSpan delay, string name)
+        {
+            await world.DelayAsync(delay);
+            Inject($"{name} fault {episode}");
+        }
+    }
+
+    /// <summary>Lets a pause begin while a store call is under way.</summary>
+    public void OnStoreCall(Node process)
+    {
+        if (_atNextStoreCall is { } next && next.Process == process)
+        {
+            PauseNow();
+        }
+    }
+
+    private void PauseNow()
+    {
+        var next = _atNextStoreCall;
+        _atNextStoreCall = null;
+        next?.Pause();
+    }
+
+    /// <returns>How long the fault lasts.</returns>
+    private TimeSpan Inject(string purpose)
+    {
+        // Each kind has a fixed rank, so the choice stays if another kind is turned off.
+        var kinds = world.Settings.Switches.Where(static each => each is >= Switch.SiloPauses and < Switch.LateMessages)
+            .Select(kind => (Kind: kind, Random: world.Settings.RandomOf($"{purpose} {kind}"))).ToList();
+        if (kinds is [])
+        {
+            return TimeSpan.Zero;
+        }
+
+        var (kind, random) = kinds.MaxBy(static each => each.Random.Next());
+        var duration = random.Chance(0.7) ? random.Between(0.5, 7) : random.Between(7, 25);
+        if (ChooseSilo(random) is { } silo)
+        {
+            Inject(kind, silo, random.OneOf(world.Callers.Running)?.Node, duration, random);
+        }
+
+        return duration;
+    }
+
+    private SiloProcess? ChooseSilo(Random random) =>
+        random.Chance(0.7) && Cluster.Directory.Host is { Node.IsGone: false } host ? host : random.OneOf(Cluster.Running);
+
+    private void Inject(Switch kind, SiloProcess silo, Node? caller, TimeSpan duration, Random random)
+    {
+        var isCallerApart = caller is not null && !Cluster.Silos.Exists(each => each.Node == caller);
+        switch (kind)
+        {
+            case Switch.SiloPauses when random.Chance(0.4):
+                PauseNow();
+                _atNextStoreCall = (silo.Node, () => Pause(silo, duration));
+                world.Simulator.After(TimeSpan.FromSeconds(1), PauseNow);
+                break;
+            case Switch.SiloPauses:
+                Pause(silo, duration);
+                break;
+            case Switch.SiloKills:
+                Record(kind, Cluster.DetectionTime, silo.Node);
+                world.End(silo.Node);
+                world.Simulator.After(Cluster.DetectionTime, () => Cluster.DeclareDead(silo, TimeSpan.Zero));
+                break;
+            case Switch.Shutdowns:
+                Record(kind, TimeSpan.FromSeconds(1), silo.Node);
+                silo.Node.Run(() => world.Watch(silo.StopAsync()));
+                break;
+            case Switch.Deactivations:
+                Record(kind, TimeSpan.FromSeconds(0.1), silo.Node);
+                silo.Node.Run(() => silo.Catalog.DeactivateLock(DeactivationReasonCode.ActivationIdle));
+                break;
+            case Switch.CallerPauses when isCallerApart && !caller!.IsFrozen:
+                Record(kind, duration, caller);
+                caller.Freeze(duration);
+                break;
+            case Switch.CallerKills when isCallerApart:
+                Record(kind, TimeSpan.Zero, caller);
+                world.End(caller!);
+                break;
+            case Switch.SiloCuts:
+                CutSilo(silo, duration, random);
+                break;
+            case Switch.CallerCuts when isCallerApart:
+                Cut(kind, caller!, random.Chance(0.5) ? [silo] : Cluster.Silos, duration, random);
+                break;
+            case Switch.StoreCuts:
+                var process = random.Chance(0.3) ? random.OneOf(world.Callers.Direct) ?? silo.Node : silo.Node;
+                Record(kind, duration, process);
+                world.Store.CutUntil[process] =
+                    TimeMath.Later(world.Store.CutUntil.GetValueOrDefault(process), Now + duration);
+                break;
+            case Switch.LoadShedding:
+                Record(kind, duration, silo.Node);
+                silo.ShedsLoadUntil = Now + duration;
+                break;
+            case Switch.StoreStalls:
+                Record(kind, duration / 3);
+                world.Store.StallsUntil = Now + (duration / 3);
+                break;
+            case Switch.DataLoss or Switch.Failovers when !world.Settings.Has(Switch.OwnStore):
+                LoseData(kind, random.Chance(0.5) ? TimeSpan.Zero : random.Between(0, 2));
+                break;
+            case Switch.ThirdPartyLocks when !world.Store.Redis.IsDown:
+                TakeFromOutside(duration / 3);
+                break;
+        }
+    }
+
+    private void Pause(SiloProcess silo, TimeSpan duration)
+    {
+        if (silo.Node is { IsFrozen: false, IsGone: false })
+        {
+            Record(Switch.SiloPauses, duration, silo.Node);
+            silo.Node.Freeze(duration);
+            silo.Node.Run(() => world.Trail?.Add($"{silo} RESUMES"));
+            DeclareDeadIfSilentFor(silo, duration, learnsAfter: world.Simulator.Between(0.05, 1));
+        }
+    }
+
+    private void CutSilo(SiloProcess silo, TimeSpan duration, Random random)
+    {
+        var others = Cluster.Running.Where(other => other != silo).ToList();
+        if (others.Count > 1 && random.Chance(0.5))
+        {
+            Cut(Switch.SiloCuts, silo.Node, others, duration, random);
+            DeclareDeadIfSilentFor(silo, duration, learnsAfter: random.Between(0.05, 3));
+        }
+        else if (random.OneOf(others) is { } other)
+        {
+            Cut(Switch.SiloCuts, silo.Node, [other], duration, random);
+        }
+    }
+
+    private void DeclareDeadIfSilentFor(SiloProcess silo, TimeSpan silence, TimeSpan learnsAfter)
+    {
+        if (silence > Cluster.DetectionTime && Cluster.Running.Any(other => other != silo))
+        {
+            world.Simulator.After(Cluster.DetectionTime, () =>
+            {
+                var paused = silo.Node.IsFrozen ? silence - Cluster.DetectionTime : TimeSpan.Zero;
+                world.Faults.Add(Switch.SiloKills, paused + learnsAfter, silo.Node);
+                Cluster.DeclareDead(silo, learnsAfter);
+            });
+        }
+    }
+
+    private void Cut(Switch kind, Node process, List<SiloProcess> from, TimeSpan duration, Random random)
+    {
+        var drops = random.Chance(0.5);
+        Record(kind, duration, process, from is [var only] ? only.Node : null);
+        from.ForEach(silo => world.Network.Cut(process, silo.Node, duration, drops));
+    }
+
+    private void LoseData(Switch kind, TimeSpan downtime)
+    {
+        Record(kind, downtime);
+        world.Store.Redis.IsDown = true;
+        world.Simulator.After(downtime, kind == Switch.DataLoss ? world.Store.Redis.RestartEmpty : world.Store.Redis.FailOver);
+    }
+
+    /// <summary>A third-party client knows no grace period, so it stays away from a store that may lose data.</summary>
+    private void TakeFromOutside(TimeSpan ttl)
+    {
+        if (!world.Settings.Has(Switch.DataLoss) && !world.Settings.Has(Switch.Failovers)
+            && world.Store.Redis[Some.Key].TakeFromOutside(ttl, Now))
+        {
+            Record(Switch.ThirdPartyLocks, ttl);
+            world.Checker.OnThirdPartyLock(ttl);
+        }
+    }
+
+    private void Record(Switch kind, TimeSpan duration, Node? victim = null, Node? peer = null)
+    {
+        world.Trail?.Add($"FAULT {kind} {victim} {peer} for {duration.TotalSeconds:0.000} s");
+        world.Faults.Add(kind, duration, victim, peer);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+using LockActors.Contracts;
+using LockActors.TestKit;
+using Orleans.Runtime.Messaging;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>An Orleans client. All calls to one grain pass the same gateway while that is active, and each reply comes
+/// straight from the silo that answers.</summary>
+internal sealed class ClientProcess(World world, string name) : OrleansProcess(world, name)
+{
+    private static readonly GrainId Lock = GrainId.Create(LockGrainTypes.LockType, Some.Key.Value);
+
+    private readonly Dictionary<GrainId, SiloProcess> _gateways = [];
+
+    protected override void Transmit(Message message)
+    {
+        if (GatewayOf(message.Target) is not { } gateway)
+        {
+            message.Reject(Node, new ConnectionFailedException("No gateway is available."));
+            return;
+        }
+
+        World.Network.Send(Node, gateway.Node, () =>
+        {
+            if (World.Simulator.Now < gateway.ShedsLoadUntil)
+            {
+                message.Reject(gateway.Node, new GatewayTooBusyException());
+            }
+            else
+            {
+                gateway.Messages.Route(message);
+            }
+        });
+    }
+
+    /// <summary>Whether the router has chosen an id because it shares the lock's gateway. Orleans' hash codes differ in
+    /// each process, so no other id goes by its bucket, or a seed would not repeat its run.</summary>
+    private static bool IsChosenBesideLock(GrainId id) => id.Type == LockGrainTypes.SiloStandbyType
+        && int.TryParse(id.Key.ToString(), CultureInfo.InvariantCulture, out var number) && number < 1000
+        && (id.GetHashCode() - (long)Lock.GetHashCode()) % GatewayBuckets == 0;
+
+    private SiloProcess? GatewayOf(GrainId target)
+    {
+        var id = IsChosenBesideLock(target) ? Lock : target;
+        if (_gateways.GetValueOrDefault(id) is not { Status: SiloStatus.Active } gateway)
+        {
+            return World.Simulator.Random.OneOf(World.Cluster.Active) is { } next ? _gateways[id] = next : null;
+        }
+
+        return gateway;
+    }
+}

@@ -1,0 +1,82 @@
+using LockActors.Engine;
+using LockActors.Simulation.Stores;
+
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>The path from one process to the store. A call that is under way during a long stall or pause takes effect,
+/// but times out.</summary>
+internal sealed class StoreLink(World world, Node process) : IStoreLink
+{
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FailureLatency = TimeSpan.FromMilliseconds(250);
+
+    public Node Node => process;
+
+    private Simulator Simulator => world.Simulator;
+
+    private bool IsBroken => world.Store.Redis.IsDown || Simulator.Now < world.Store.CutUntil.GetValueOrDefault(process);
+
+    public Task<T> CallAsync<T>(Func<T> call)
+    {
+        var answer = new TaskCompletionSource<T>();
+        if (process.IsGone)
+        {
+            return answer.Task;
+        }
+
+        var delay = TimeMath.Later(world.Store.StallsUntil, Simulator.Now) - Simulator.Now + Latency();
+        var timeout = CallTimeout;
+        if (world.MessageFaults.Strikes(Switch.StoreTimeouts))
+        {
+            timeout = TimeSpan.Zero;
+            delay += Simulator.Chance(0.3) ? Simulator.Between(0.25, 2.5) : TimeSpan.Zero;
+            world.Faults.Add(Switch.StoreTimeouts, delay + FailureLatency, process);
+        }
+
+        var deadline = Simulator.Now + timeout;
+        if (delay > timeout)
+        {
+            process.After(timeout + FailureLatency, () => Fail(answer));
+        }
+
+        Simulator.After(delay, () => Run(call, answer, deadline));
+        world.FaultInjector.OnStoreCall(process);
+        return answer.Task;
+    }
+
+    /// <summary>Sends a message from the store to the process.</summary>
+    public void Notify(Action receive)
+    {
+        if (!IsBroken)
+        {
+            process.After(Latency(), receive);
+        }
+    }
+
+    private void Run<T>(Func<T> call, TaskCompletionSource<T> answer, TimeSpan deadline)
+    {
+        if (IsBroken)
+        {
+            process.After(FailureLatency, () => Fail(answer));
+            return;
+        }
+
+        var result = call();
+        if (Simulator.Now <= deadline)
+        {
+            process.After(Latency(), () => answer.TrySetResult(Simulator.Now <= deadline ? result : default!));
+        }
+    }
+
+    private void Fail<T>(TaskCompletionSource<T> answer)
+    {
+        if (typeof(T) == typeof(Actors.StoreReply))
+        {
+            world.Trail?.Add($"    {process}: its write FAILS");
+        }
+
+        answer.TrySetResult(default!);
+    }
+
+    private TimeSpan Latency() => Simulator.Between(0.0001, 0.003);
+}

@@ -1,0 +1,104 @@
+namespace LockActors.Simulation.Swarm;
+
+/// <summary>A part of the world that each seed turns on or off. With all of them off, Orleans clients take an exclusive
+/// lock at one healthy silo on one Redis.</summary>
+internal enum Switch
+{
+    // Callers
+    GrainCallers,
+    HttpCallers,
+
+    /// <summary>Orleans clients that call the grain's own methods.</summary>
+    ProtocolCallers,
+
+    /// <summary>Processes with a lock service of their own on the store.</summary>
+    DirectCallers,
+
+    // Features
+    Readers,
+    Upgrades,
+    Permits,
+
+    /// <summary>A re-entrancy scope acquires its lock again.</summary>
+    NestedScopes,
+
+    /// <summary>Several processes use the same scope.</summary>
+    SharedScopes,
+    MinHold,
+    SavedLocks,
+    Handoffs,
+    Caching,
+    Revokes,
+    Cancellations,
+
+    /// <summary>Holders read the state of their lock.</summary>
+    Queries,
+    ShortTtls,
+
+    /// <summary>Nothing calls the lock for so long that its actors are evicted.</summary>
+    LongIdleTimes,
+
+    // Clusters
+    SecondSilo,
+    ThirdSilo,
+    FourthSilo,
+
+    /// <summary>One more silo, which has no lock grains.</summary>
+    WebSilo,
+    NoStandbys,
+    TenantFilter,
+    SlowFilter,
+
+    /// <summary>A silent silo is declared dead after 3 s, as on the lock server, instead of 15 s.</summary>
+    FastDetection,
+
+    /// <summary>The store is an application's own, which records no holders and loses no data.</summary>
+    OwnStore,
+
+    /// <summary>A key is read before its first write, as in grain storage.</summary>
+    LoadBeforeWrite,
+
+    // Faults that strike once, and last for a while
+    SiloPauses,
+    SiloKills,
+    Shutdowns,
+
+    /// <summary>Orleans deactivates the lock's grain, which then migrates.</summary>
+    Deactivations,
+    CallerPauses,
+    CallerKills,
+
+    /// <summary>A silo is cut off from one other silo, or from all.</summary>
+    SiloCuts,
+
+    /// <summary>A caller is cut off from one silo, or from all.</summary>
+    CallerCuts,
+
+    /// <summary>One process is cut off from the store.</summary>
+    StoreCuts,
+    LoadShedding,
+    StoreStalls,
+    DataLoss,
+
+    /// <summary>A replica that lacks the last write becomes the master.</summary>
+    Failovers,
+
+    /// <summary>A client of another lock library takes the key.</summary>
+    ThirdPartyLocks,
+
+    // Faults of single messages
+    LateMessages,
+    LostMessages,
+    RepeatedMessages,
+
+    /// <summary>Any call may reach a standby instead of its grain, whatever the router has chosen.</summary>
+    AnyActivation,
+
+    /// <summary>A store call times out, although it has taken effect or will do so.</summary>
+    StoreTimeouts,
+
+    // Other faults
+    ClockErrors,
+    CoincidingFaults,
+    FaultsAfterRecovery,
+}

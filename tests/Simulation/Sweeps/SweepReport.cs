@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using LockActors.Simulation.Swarm;
+
+namespace LockActors.Simulation;
+
+/// <summary>Sums up what the processes of a <see cref="Sweep"/> have printed. It is thread-safe.</summary>
+internal sealed partial class SweepReport
+{
+    private const int ListedSeeds = 10;
+
+    private readonly Lock _gate = new();
+    private readonly SortedDictionary<Rule, SortedSet<int>> _seedsByRule = [];
+    private readonly SortedDictionary<int, string> _smallestRuns = [];
+    private readonly Dictionary<string, long> _excuses = Excuse.All.ToDictionary(static each => each.Name, static _ => 0L);
+    private readonly Dictionary<string, (int Runs, int Failed)> _totals = [];
+
+    /// <summary>What the other simulations have found, and the output of processes that have crashed.</summary>
+    private readonly List<string> _otherFindings = [];
+
+    public bool HasFindings => _seedsByRule.Count > 0 || _otherFindings.Count > 0;
+
+    [GeneratedRegex(@"^reproduce with seed=(\d+) \S+: promise \d+, (\w+), at ", RegexOptions.Multiline)]
+    private static partial Regex FindingLine { get; }
+
+    [GeneratedRegex(@"^excuse (\w+) (\d+)", RegexOptions.Multiline)]
+    private static partial Regex ExcuseLine { get; }
+
+    [GeneratedRegex(@"^(\d+) runs, (\d+) failed", RegexOptions.Multiline)]
+    private static partial Regex TotalsLine { get; }
+
+    /// <param name="output">What the command has printed.</param>
+    public void Add(string simulation, string command, bool hasPassed, string output)
+    {
+        lock (_gate)
+        {
+            var findings = FindingLine.Matches(output);
+            foreach (var finding in findings.Cast<Match>())
+            {
+                var rule = Enum.Parse<Rule>(finding.Groups[2].Value);
+                _seedsByRule.TryAdd(rule, []);
+                _seedsByRule[rule].Add(NumberOf(finding, 1));
+            }
+
+            foreach (var excuse in ExcuseLine.Matches(output).Cast<Match>())
+            {
+                _excuses[excuse.Groups[1].Value] += NumberOf(excuse, 2);
+            }
+
+            var totals = TotalsLine.Match(output);
+            if (totals.Success)
+            {
+                var (runs, failed) = _totals.GetValueOrDefault(simulation);
+                _totals[simulation] = (runs + NumberOf(totals, 1), failed + NumberOf(totals, 2));
+            }
+
+            if (!hasPassed && (findings.Count == 0 || !totals.Success))
+            {
+                _otherFindings.Add($"{simulation}, {command}:\n{output.TrimEnd()}");
+            }
+        }
+    }
+
+    public List<int> FirstSeedsOfEachRule(int count) =>
+        [.. _seedsByRule.Values.SelectMany(seeds => seeds.Take(count)).Distinct()];
+
+    public void AddSmallestRuns(int seed, string output)
+    {
+        lock (_gate)
+        {
+            _smallestRuns[seed] = output.TrimEnd();
+        }
+    }
+
+    public void Print(TextWriter output, TimeSpan elapsed)
+    {
+        _smallestRuns.Values.Concat(_otherFindings).ToList().ForEach(output.WriteLine);
+        output.WriteLine("\nUses of each excuse:");
+        foreach (var (name, uses) in _excuses.OrderByDescending(static each => each.Value))
+        {
+            output.WriteLine($"  {uses,9} {name}");
+        }
+
+        output.WriteLine("\nFailing seeds of the swarm, by promise:");
+        foreach (var rules in Enum.GetValues<Rule>().GroupBy(static rule => rule.Promise))
+        {
+            var broken = rules.Where(_seedsByRule.ContainsKey).ToList();
+            var seeds = broken.SelectMany(rule => _seedsByRule[rule]).Distinct().Count();
+            output.WriteLine($"  {seeds,9} {(rules.Key == 0 ? "no promise" : $"promise {rules.Key}")}");
+            broken.ForEach(rule => output.WriteLine(
+                $"            {rule}: {_seedsByRule[rule].Count}, such as {string.Join(' ', _seedsByRule[rule].Take(ListedSeeds))}"));
+        }
+
+        output.WriteLine();
+        foreach (var (simulation, (runs, failed)) in _totals.OrderBy(static each => each.Key, StringComparer.Ordinal))
+        {
+            output.WriteLine($"{simulation}: {runs} seeds, {failed} failed");
+        }
+
+        var all = _totals.Values.Sum(static each => each.Runs);
+        output.WriteLine($"{all} seeds in {elapsed.TotalSeconds:0} s, {all / elapsed.TotalSeconds:0.0} a second");
+    }
+
+    private static int NumberOf(Match line, int group) => int.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture);
+}
