@@ -15,7 +15,7 @@ internal sealed class TrailFormatter
     private static readonly HashSet<string> Omitted =
     [
         "EqualityContract", "Key", "Ask", "ReentrantOwner", "IsGranted", "Longest", "LastToken", "BacklogId",
-        "Latest", "Length", "Commit",
+        "FirstAskedAt", "Latest", "Length", "Commit",
     ];
 
     private readonly Dictionary<Guid, string> _names = [];

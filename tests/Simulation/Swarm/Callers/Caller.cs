@@ -36,7 +36,8 @@ internal abstract class Caller(World world, CallerKind kind, Node node, string n
     /// <returns>Null if the acquire was refused or cancelled, or has failed.</returns>
     public Task<HeldLock?> TryAcquireAsync(AcquireOptions options, TimeSpan? cancelAfter = null) => RunAsync(async () =>
     {
-        var claim = world.Checker.OnAsked(this, options);
+        var claim = world.Checker.OnAsked(
+            this, HasHandles ? options : options with { MinHold = TimeSpan.Zero, KeepIdle = TimeSpan.Zero });
         using var cancellation = new CancellationTokenSource(cancelAfter ?? Timeout.InfiniteTimeSpan, node);
         HeldLock? held = null;
         var failure = await CatchAsync(async () => held = await AcquireAsync(claim, cancellation.Token));

@@ -56,13 +56,11 @@ internal sealed class Flow(World world, Random random)
             DetectDeadlocks = false,
         };
         var hasScope = (Uses(Switch.NestedScopes, 0.7) | Uses(Switch.SharedScopes, 0.7)) && !permits && !upgrades;
-        var minHold = Uses(Switch.MinHold, 0.4) ? random.Between(0.5, 10) : TimeSpan.Zero;
-        var keepIdle = Uses(Switch.Caching, 0.8) ? random.Between(0.01, 4) : TimeSpan.Zero;
         return options with
         {
             ReentrancyScope = hasScope ? ReentrancyScope.New() : default,
-            MinHold = caller.HasHandles ? minHold : TimeSpan.Zero,
-            KeepIdle = caller.HasHandles ? keepIdle : TimeSpan.Zero,
+            MinHold = random.Between(0.5, 10) * (Uses(Switch.MinHold, 0.4) ? 1 : 0),
+            KeepIdle = random.Between(0.01, 4) * (Uses(Switch.Caching, 0.8) ? 1 : 0),
         };
     }
 
@@ -144,7 +142,11 @@ internal sealed class Flow(World world, Random random)
                 && await caller.TryResumeAsync(saved, held.Claim) is { } resumed)
             {
                 await WorkAsync();
-                await resumed.ReleaseAsync();
+                if (!await resumed.ReleaseAsync())
+                {
+                    // The release may still be under way, and would end the next handle's lock.
+                    return;
+                }
             }
 
             await world.DelayAsync(random.Between(0, 3));

@@ -34,7 +34,8 @@ internal abstract class HeldLock(Caller caller, Claim claim)
         return isUpgraded;
     });
 
-    public Task ReleaseAsync() => caller.RunAsync(async () =>
+    /// <returns>Whether the release has reported that the lock was held.</returns>
+    public Task<bool> ReleaseAsync() => caller.RunAsync(async () =>
     {
         Checker.OnReleasing(Claim);
         var wasHeld = false;

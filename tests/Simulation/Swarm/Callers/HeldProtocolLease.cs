@@ -25,7 +25,8 @@ internal sealed class HeldProtocolLease(
         await Caller.CatchAsync(async () =>
         {
             var repeated = await Protocol.RetryAsync(
-                () => Protocol.LockGrain.AcquireAsync(call), static result => result.Outcome == LockOutcome.Unavailable);
+                () => Protocol.LockGrain.AcquireAsync(call with { Hold = ProtocolCaller.LongPoll }),
+                static result => result.Outcome == LockOutcome.Unavailable);
             if (ValidFor > TimeSpan.Zero && Claim.Reader is null && Claim.Mode == call.Mode)
             {
                 Checker.OnRepeated(Claim, isSameGrant: repeated.Grant?.LeaseId == _grant.LeaseId, $"{repeated.Outcome}");

@@ -8,9 +8,9 @@ namespace LockActors.Simulation.Swarm;
 internal sealed class ProtocolCaller(ClientProcess process, ILockGrain grain)
     : Caller(process.World, CallerKind.Protocol, process.Node, $"{process}")
 {
-    private const int MostAttempts = 3;
+    public static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan LongPoll = TimeSpan.FromSeconds(1);
+    private const int MostAttempts = 3;
 
     public ILockGrain LockGrain => grain;
 

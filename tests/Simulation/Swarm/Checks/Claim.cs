@@ -54,6 +54,9 @@ internal sealed class Claim(Caller caller, AcquireOptions options, TimeSpan aske
 
     public bool WasGranted => Held is not null;
 
+    /// <summary>Until when its holder relied on it.</summary>
+    public TimeSpan HeldUntil => new[] { ReleasedAt, DoneAt, LostAt, ValidUntil }.Min();
+
     public bool IsReader => Mode is LockMode.Shared or LockMode.Upgradeable;
 
     /// <summary>Whether its lease may have other holders too.</summary>

@@ -45,6 +45,9 @@ internal sealed record Excuse(string Name, string Sentence, string Page = "refer
     public static readonly Excuse UnansweredRelease = new(
         nameof(UnansweredRelease), "A lock can stay held after its release if the store or the server does not answer");
 
+    public static readonly Excuse ReleaseOfSavedLock = new(
+        nameof(ReleaseOfSavedLock), "The first to be disposed of releases the lock.", "develop/SAVED-LOCKS.md");
+
     public static readonly Excuse MinHold =
         new(nameof(MinHold), "If you release a lock before its `MinHold` is over, the lease stays in place");
 

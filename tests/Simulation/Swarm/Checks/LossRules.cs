@@ -23,11 +23,14 @@ internal sealed class LossRules(World world, History history)
     {
         if (Now < claim.ValidUntil - History.Lag && claim.LostAt > claim.ReleasedAt && claim.Caller.IsRunning)
         {
-            // The release of a caller without a handle gives up after a few attempts.
-            var isUnanswered = world.Faults.During(claim.ReleasedAt, Now) is not []
-                && (Now - claim.ReleasedAt > CleanupTimeout * 0.98 || !claim.Caller.HasHandles);
+            // The release of a caller without a handle gives up after a few attempts. A repeated release of a saved
+            // lock cannot be told from that of another handle.
+            var mayBeRepeated = world.Faults.During(claim.ReleasedAt, Now) is not [];
+            var hasGivenUp = Now - claim.ReleasedAt > CleanupTimeout * 0.98 || !claim.Caller.HasHandles;
             world.Report.AddUnlessExcused(
-                isUnanswered ? Excuse.UnansweredRelease : ExcuseOfDenial(claim),
+                mayBeRepeated && hasGivenUp ? Excuse.UnansweredRelease
+                : mayBeRepeated && claim.Saved is not null ? Excuse.ReleaseOfSavedLock
+                : ExcuseOfDenial(claim),
                 Rule.ReleaseSucceeds,
                 $"{claim} was told at its release that it held no lock");
         }

@@ -15,6 +15,8 @@ internal sealed class Obstacles(World world, History history)
     /// </summary>
     private static readonly TimeSpan ExpirySlack = TimeSpan.FromSeconds(2.5);
 
+    private readonly Outages _outages = new(world);
+
     public IEnumerable<Obstacle> All => history.Claims.SelectMany(Of)
         .Concat(history.ThirdPartyLocks.Select(static held => new Obstacle(held.From, held.Until + History.Lag, null) { IsTotal = true }));
 
@@ -23,7 +25,7 @@ internal sealed class Obstacles(World world, History history)
         .Select(static each => each.Until).Append(world.Faults.EndsAt).Append(world.MessageFaults.Until).Max();
 
     public TimeSpan LeasesExpireAt => 
-        All.Concat(new Outages(world).GracePeriods).Select(static each => each.Until).Append(SettlesAt).Max();
+        All.Concat(_outages.GracePeriods).Select(static each => each.Until).Append(SettlesAt).Max();
 
     private IEnumerable<Obstacle> Of(Claim claim)
     {
@@ -61,13 +63,21 @@ internal sealed class Obstacles(World world, History history)
         var settledAt = faults is [] ? busyUntil : world.Faults.AfterQuietTime(busyUntil, SettleTime);
         if (faults is not [])
         {
-            yield return For(settledAt, cachedFor > TimeSpan.Zero ? Excuse.CachedLease : Excuse.AbandonedRequest) with { From = doneAt };
+            // A standby completes a release, so only the late calls at a silo that returns can still be in the way.
+            var isReleasedAtStandby = claim.State == ClaimState.Released && faults.TrueForAll(fault => _outages.HasStandby(fault, claim.Caller));
+            var reason = cachedFor > TimeSpan.Zero ? Excuse.CachedLease : Excuse.AbandonedRequest;
+            yield return For(isReleasedAtStandby ? busyUntil + History.RetryTime : settledAt, reason) with { From = doneAt };
+            yield return For(settledAt, reason) with { From = TimeMath.Later(doneAt, faults.Min(static fault => fault.Until)) };
         }
 
         var expiresAt = settledAt + LongestLeaseOf(claim);
         if (WhyLeaseRemains(claim, faults, busyUntil) is { } excuse)
         {
-            yield return For(expiresAt, excuse);
+            // The other holds of a scope renew the lease of one that was left behind.
+            var renewedUntil = history.Claims.Where(other => other.WasGranted && other.HasHolderOf(claim))
+                .Select(other => TimeMath.Earlier(other.DoneAt, world.Simulator.Now) + other.Options.MinHold)
+                .Append(settledAt).Max();
+            yield return For(renewedUntil + LongestLeaseOf(claim), excuse);
         }
 
         if (!isRefusedTry && history.MayHaveUnknownHolders(claim, busyUntil))

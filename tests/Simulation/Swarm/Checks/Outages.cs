@@ -64,9 +64,9 @@ internal sealed class Outages(World world)
 
     /// <summary>A standby needs a second silo with lock grains that has not failed itself, and a store that has lost no
     /// data.</summary>
-    private bool HasStandby(Fault fault, Caller caller) =>
-        caller.Kind != CallerKind.Protocol && !world.Settings.Has(Switch.NoStandbys) && world.Cluster.Hosts > 1
-        && fault.Kind != Switch.SiloCuts
+    public bool HasStandby(Fault fault, Caller caller) =>
+        caller.Kind is not (CallerKind.Protocol or CallerKind.Direct) && !world.Settings.Has(Switch.NoStandbys)
+        && world.Cluster.Hosts > 1 && fault is { Kind: not Switch.SiloCuts, IsOfMessage: false, IsOfStore: false }
         && !world.Faults.During(fault.From - FailoverTime, fault.Until).Exists(other =>
             other.LosesData || (other.Victim != fault.Victim && !other.IsOfMessage && IsSilo(other.Victim)));
 }

@@ -5,8 +5,10 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>The rules for a caller that does not get the lock, or gets it late: promises 4, 6, 7 and 9.</summary>
 internal sealed class RefusalRules(World world, History history, Obstacles obstacles)
 {
-    /// <summary>The store sends no notifications, so the waiters of another lock service poll it.</summary>
-    private static readonly TimeSpan HealthyPatience = TimeSpan.FromSeconds(1.6);
+    /// <summary>An application's own store sends no notifications, so the waiters of another lock service poll it, every
+    /// 2 s at least.</summary>
+    private readonly TimeSpan _healthyPatience = TimeSpan.FromSeconds(
+        world.Settings.Has(Switch.OwnStore) && world.Settings.Has(Switch.DirectCallers) ? 2.2 : 0.5);
 
     private readonly List<Obstacle> _obstacles = [.. obstacles.All];
     private readonly Outages _outages = new(world);
@@ -35,7 +37,7 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
 
     private void CheckRefusal(Claim claim, List<Obstacle> around)
     {
-        if (OuterHoldOf(claim) is { } outer)
+        if (OuterHoldOf(claim) is { } outer && outer.HeldUntil > claim.AnsweredAt)
         {
             var excuse = history.MayBeRevoked(outer, claim.AnsweredAt)
                 ? Excuse.Revoke
@@ -68,15 +70,16 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
             : ExcuseOfTimeout(claim);
     }
 
-    /// <summary>A wait may time out in an outage, but a try-acquire must not be refused for one.</summary>
+    /// <summary>A wait may end in an outage, but a try-acquire must not be refused for one.</summary>
     private Excuse? ExcuseOfTimeout(Claim claim) => claim.Options.Wait == TimeSpan.Zero
         ? null
-        : _outages.Of(claim.Caller, claim.AskedAt, claim.AnsweredAt, isAcquire: true).FirstOrDefault()?.Excuse;
+        : _outages.Of(claim.Caller, claim.AskedAt, claim.AnsweredAt, isAcquire: true)
+            .FirstOrDefault(outage => outage.Until >= claim.AnsweredAt)?.Excuse;
 
-    /// <summary>A hold of the claim's scope that was valid for all of its call.</summary>
-    private Claim? OuterHoldOf(Claim claim) => claim.Reader is not null ? null : history.Claims.Find(other =>
-        other.HasHolderOf(claim) && other.WasGranted && other.AnsweredAt < claim.AskedAt
-        && claim.AnsweredAt < new[] { other.ReleasedAt, other.DoneAt, other.LostAt, other.ValidUntil }.Min());
+    /// <summary>The hold of the claim's scope that was there when it asked, and stayed longest.</summary>
+    private Claim? OuterHoldOf(Claim claim) => claim.Reader is not null ? null : history.Claims
+        .Where(other => other.HasHolderOf(claim) && other.WasGranted && other.AnsweredAt < claim.AskedAt)
+        .MaxBy(static other => other.HeldUntil);
 
     /// <summary>Names the promise by what has kept the caller out.</summary>
     private Rule RuleOfRefusal(Claim claim) => claim.StoredAtAnswer is not { } lease ? Rule.JustifiedRefusal
@@ -87,29 +90,48 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
         ? $"the store had token {lease.Token.Value} for {lease.Left.TotalSeconds:0.0} s more"
         : "the store had no lease";
 
-    /// <summary>Other waiters do not count, or the waiters of a free lock would excuse each other.</summary>
     private void CheckProgress(Claim claim, List<Obstacle> around)
     {
         var until = TimeMath.Earlier(claim.AnsweredAt, claim.AskedAt + claim.Options.Wait);
-        var patience = world.Faults.During(claim.AskedAt - Outages.FailoverTime, until) is [] ? HealthyPatience : Outages.FailoverTime;
-        var blocks = around.Where(static each => each is { Excuse: null } and not { Claim.WasGranted: false })
-            .Select(each => each.Claim is { } holder && !MayGetGrantLate(holder) ? each with { From = holder.AnsweredAt } : each)
-            .ToList();
-        if (FindGap(claim.AskedAt, until, blocks, patience) is not { } since)
+        if (OuterHoldOf(claim) is { } outer && !history.MayBeRevoked(outer, until))
+        {
+            CheckWait(Rule.Reentry, claim, TimeMath.Earlier(until, outer.HeldUntil), around.FindAll(static each => each.IsTotal));
+        }
+
+        // Other waiters do not count, or the waiters of a free lock would excuse each other.
+        CheckWait(Rule.Progress, claim, until,
+        [
+            .. around.Where(static each => each is not { Excuse: null, Claim.WasGranted: false }).Select(each =>
+                each is { Excuse: null, Claim: { } holder } && !MayGetGrantLate(holder)
+                    ? each with { From = holder.AnsweredAt }
+                    : each),
+        ]);
+    }
+
+    /// <summary>Requires that a claim has never waited for long without an obstacle.</summary>
+    private void CheckWait(Rule rule, Claim claim, TimeSpan until, List<Obstacle> around)
+    {
+        var isHealthy = world.Faults.During(claim.AskedAt - Outages.FailoverTime, until) is [];
+        var patience = isHealthy ? _healthyPatience : Outages.FailoverTime;
+        var counted = around.FindAll(static each => each.Excuse is null);
+        if (FindGap(claim.AskedAt, until, counted, patience) is not { } since)
         {
             return;
         }
 
-        var excuse = around.Where(static each => each.Excuse is not null)
-            .Concat(_outages.Of(claim.Caller, claim.AskedAt, until, isAcquire: true))
-            .FirstOrDefault(each =>
+        foreach (var obstacle in around.Except(counted).Concat(_outages.Of(claim.Caller, claim.AskedAt, until, isAcquire: true)).ToList())
+        {
+            counted.Add(obstacle);
+            if (FindGap(claim.AskedAt, until, counted, patience) is not { } later)
             {
-                blocks.Add(each);
-                since = FindGap(claim.AskedAt, until, blocks, patience) ?? TimeMath.Never;
-                return since == TimeMath.Never;
-            })?.Excuse;
-        world.Report.AddUnlessExcused(
-            excuse, Rule.Progress, $"{claim} has waited for a lock that was free from {since.TotalSeconds:0.000} on", until);
+                world.Report.Count(obstacle.Excuse!);
+                return;
+            }
+
+            since = later;
+        }
+
+        world.Report.Add(rule, $"{claim} could have had the lock from {since.TotalSeconds:0.000} on", until);
     }
 
     /// <summary>Whether a holder may have had the lock long before it knew.</summary>

@@ -37,7 +37,9 @@ internal sealed class RunReport(Simulator simulator, Trail? trail)
         }
         else
         {
-            Excuses[excuse] = Excuses.GetValueOrDefault(excuse) + 1;
+            Count(excuse);
         }
     }
+
+    public void Count(Excuse excuse) => Excuses[excuse] = Excuses.GetValueOrDefault(excuse) + 1;
 }

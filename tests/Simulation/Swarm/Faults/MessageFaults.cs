@@ -32,13 +32,29 @@ internal sealed class MessageFaults(World world)
             return;
         }
 
-        SendToAnyActivation(message, transmit);
+        var delay = TimeSpan.Zero;
         while (message.MayRunTwice && Strikes(Switch.RepeatedMessages))
         {
-            var delay = world.Simulator.Between(0, world.Simulator.Chance(0.5) ? 0.01 : 5);
-            world.Faults.Add(Switch.RepeatedMessages, delay);
-            message.Sender.Node.After(delay, () => SendToAnyActivation(message, transmit));
+            // A sender repeats a call whose answer it has missed, or that is overdue. It hears only the last answer.
+            var isLate = world.Simulator.Chance(0.5);
+            SendAfter(isLate ? world.Simulator.Between(0.5, 5) : delay, message.WithoutResponse(), transmit);
+            delay += isLate ? TimeSpan.Zero : world.Simulator.Between(0.005, 0.01);
         }
+
+        if (delay > TimeSpan.Zero)
+        {
+            SendAfter(delay, message, transmit);
+        }
+        else
+        {
+            SendToAnyActivation(message, transmit);
+        }
+    }
+
+    private void SendAfter(TimeSpan delay, Message copy, Action<Message> transmit)
+    {
+        world.Faults.Add(Switch.RepeatedMessages, delay + TimeSpan.FromMilliseconds(10));
+        copy.Sender.Node.After(delay, () => SendToAnyActivation(copy, transmit));
     }
 
     private void SendToAnyActivation(Message message, Action<Message> transmit)

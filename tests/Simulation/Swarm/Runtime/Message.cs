@@ -5,12 +5,13 @@ using Orleans.Serialization.Invocation;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>A grain call with the request context in which it was made. Its copies share one response.</summary>
+/// <summary>A grain call with the request context in which it was made.</summary>
 internal sealed record Message(OrleansProcess Sender, GrainId Source, GrainId Target, IInvokable Request)
 {
     public KeyValuePair<string, object>[] Context { get; } = [.. RequestContext.Entries];
 
-    public TaskCompletionSource<Response> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource<Response> Response { get; private init; } =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The silo that has chosen the message's destination, and may have cached it.</summary>
     public SiloProcess? RoutedBy { get; init; }
@@ -37,6 +38,9 @@ internal sealed record Message(OrleansProcess Sender, GrainId Source, GrainId Ta
         nameof(ILockGrain.RevokeAsync) => call.GetArgument(0) is not null,
         _ => true,
     };
+
+    /// <summary>A copy whose response no caller reads.</summary>
+    public Message WithoutResponse() => this with { Response = new() };
 
     /// <summary>Sets the request context of the calling async method.</summary>
     /// <returns>A request of the receiver's own, as deserialization would create it.</returns>

@@ -4,10 +4,13 @@ using LockActors.Simulation.Stores;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>The store as one process sees it: a Redis with recalls and a grace period, or an application's own store
+/// <summary>The store as one process sees it: a Redis with notifications and a grace period, or an application's own store
 /// with none of that.</summary>
 internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 {
+    /// <summary>A store says why a call has failed, which turns a timeout of its waiters into an error.</summary>
+    private const string Cause = "the store does not answer, or is in its grace period";
+
     private readonly World _world;
     private readonly StoreLink _link;
     private readonly RedisConnection? _redis;
@@ -39,20 +42,22 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
     public bool PlacesUnseen => !_world.Settings.Has(Switch.LoadBeforeWrite);
 
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
-        _redis?.PlaceAsync(key, effect) ?? WriteAsync(key, effect);
+        ExplainAsync(_redis?.PlaceAsync(key, effect) ?? WriteAsync(key, effect));
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) =>
-        _redis?.ReplaceAsync(key, effect) ?? WriteAsync(key, effect);
+        ExplainAsync(_redis?.ReplaceAsync(key, effect) ?? WriteAsync(key, effect));
 
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
-        _redis?.ExtendAsync(key, effect) ?? WriteAsync(key, effect);
+        ExplainAsync(_redis?.ExtendAsync(key, effect) ?? WriteAsync(key, effect));
 
-    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => WriteAsync(key, effect);
+    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => ExplainAsync(WriteAsync(key, effect));
 
-    public ValueTask<StoredState> LoadAsync(LockKey key) =>
-        new(_link.CallAsync(() => _world.Store.Redis.Load(_link.Node, key)));
+    public async ValueTask<StoredState> LoadAsync(LockKey key) =>
+        await _link.CallAsync(() => _world.Store.Redis.Load(_link.Node, key)).ConfigureAwait(false) is
+            { IsKnown: true } state ? state : StoredState.Unanswered(Cause);
 
-    public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
+    public IDisposable? WatchOutside(LockKey key, Action onFreed) =>
+        _redis is null ? null : new ReleaseWatch(_world.Store.Redis, () => _link.Notify(onFreed));
 
     public object? GetService(Type serviceType) =>
         serviceType.IsInstanceOfType(this) ? this : ((ILeaseStore?)_redis)?.GetService(serviceType);
@@ -61,6 +66,34 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 
     public void Recall(LockKey key) => _link.Notify(() => Wanted?.Invoke(key));
 
+    private static async ValueTask<StoreReply> ExplainAsync(ValueTask<StoreReply> write) =>
+        await write.ConfigureAwait(false) is var reply && reply.Outcome == StoreOutcome.Failed
+            ? StoreReply.Unanswered(Cause)
+            : reply;
+
     private ValueTask<StoreReply> WriteAsync(LockKey key, StoreEffect effect) =>
         new(_link.CallAsync(() => _world.Store.Redis.Apply(_link.Node, key, effect)));
+
+    private sealed class ReleaseWatch : IDisposable
+    {
+        private readonly ModelRedis _redis;
+        private readonly Action _notify;
+
+        public ReleaseWatch(ModelRedis redis, Action notify)
+        {
+            _redis = redis;
+            _notify = notify;
+            redis.Written += OnWritten;
+        }
+
+        public void Dispose() => _redis.Written -= OnWritten;
+
+        private void OnWritten(StoreEffect effect)
+        {
+            if (effect.Verb == StoreVerb.Remove)
+            {
+                _notify();
+            }
+        }
+    }
 }

@@ -10,6 +10,8 @@ internal sealed class StoreLink(World world, Node process) : IStoreLink
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FailureLatency = TimeSpan.FromMilliseconds(250);
 
+    private TimeSpan _lastArrival;
+
     public Node Node => process;
 
     private Simulator Simulator => world.Simulator;
@@ -24,7 +26,9 @@ internal sealed class StoreLink(World world, Node process) : IStoreLink
             return answer.Task;
         }
 
-        var delay = TimeMath.Later(world.Store.StallsUntil, Simulator.Now) - Simulator.Now + Latency();
+        // A connection keeps the order of its calls. Only a call that has timed out may be overtaken.
+        _lastArrival = TimeMath.Later(_lastArrival, TimeMath.Later(world.Store.StallsUntil, Simulator.Now) + Latency());
+        var delay = _lastArrival - Simulator.Now;
         var timeout = CallTimeout;
         if (world.MessageFaults.Strikes(Switch.StoreTimeouts))
         {
