@@ -54,19 +54,21 @@ internal static class Program
             when Enum.TryParse(name, out SlowCallScenario scenario) && Enum.TryParse(way, out SlowCallRoute route) =>
             Run(seeds, range => SlowCallSimulation.RunAsync(scenario, route, range)),
         ["shrink", var seed] => RunSwarm(seed, SwarmRunner.ShrinkAsync),
-        [var seed, "--only", var names] => RunSwarm(seed, settings => settings.TryWithOnly(names, out var chosen, out var why)
-            ? SwarmRunner.ExplainAsync(chosen)
-            : Task.FromResult(Refuse(why))),
-        [var seeds] when !seeds.StartsWith('-') => Run(seeds, static range => SimulationKind.WhyUndefined(range) is { } why
-            ? Task.FromResult(Refuse(why))
-            : SimulationKind.Find(range.First)!.RunAsync(range)),
+        [var seed, "--only", var names] => RunSwarm(seed, settings =>
+            settings.TryWithOnly(names, out var chosen, out var why)
+                ? SwarmRunner.ExplainAsync(chosen)
+                : Task.FromResult(Refuse(why))),
+        [var seeds] when !seeds.StartsWith('-') => Run(seeds, static range =>
+            SimulationKind.WhyUndefined(range) is { } why
+                ? Task.FromResult(Refuse(why))
+                : SimulationKind.Find(range.First)!.RunAsync(range)),
         _ => Refuse(Usage),
     };
 
     private static int RunSwarm(string seed, Func<SwarmSettings, Task<int>> run) => Run(seed, seeds =>
         seeds.Count == 1 && SimulationKind.Find(seeds.First) == SimulationKind.Swarm
             ? run(SwarmSettings.Of(seeds.First))
-            : Task.FromResult(Refuse($"'{seed}' is not one seed of the swarm, which has {SimulationKind.Swarm.Seeds}.")));
+            : Task.FromResult(Refuse($"'{seed}' is not one seed of the swarm ({SimulationKind.Swarm.Seeds}).")));
 
     private static int Run(string range, Func<Seeds, Task<int>> run) => Seeds.TryParse(range) is { } seeds
         ? Task.Run(() => run(seeds)).GetAwaiter().GetResult()

@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Client;
 using LockActors.TestKit;
 
 namespace LockActors.Simulation.Swarm;
@@ -53,8 +54,8 @@ internal sealed class Episode(World world, int number)
 
     private async Task<bool> ProbeAsync()
     {
-        if (world.Callers.Choose(_random) is not { } caller
-            || await caller.TryAcquireAsync(new() { Wait = TimeSpan.Zero, Ttl = TimeSpan.FromSeconds(10) }) is not { } held)
+        var options = new AcquireOptions { Wait = TimeSpan.Zero, Ttl = TimeSpan.FromSeconds(10) };
+        if (world.Callers.Choose(_random) is not { } caller || await caller.TryAcquireAsync(options) is not { } held)
         {
             return false;
         }

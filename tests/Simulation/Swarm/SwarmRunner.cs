@@ -70,7 +70,8 @@ internal static class SwarmRunner
 
     /// <summary>Turns each switch off in turn, and leaves it off if the finding remains.</summary>
     /// <returns>Null if the finding needs every switch.</returns>
-    private static async Task<(SwarmSettings Settings, string Finding)?> FindSmallerAsync(SwarmSettings settings, Rule rule)
+    private static async Task<(SwarmSettings Settings, string Finding)?> FindSmallerAsync(
+        SwarmSettings settings, Rule rule)
     {
         (SwarmSettings Settings, string Finding)? smaller = null;
         foreach (var part in settings.Switches.Reverse())

@@ -84,7 +84,8 @@ internal sealed class Sweep(Seeds swarm)
 
     private async Task<int> RunAsync()
     {
-        var processes = Enumerable.Range(0, Environment.ProcessorCount).Select(static _ => new SimulationProcess()).ToArray();
+        var processes = Enumerable.Range(0, Environment.ProcessorCount)
+            .Select(static _ => new SimulationProcess()).ToArray();
         var report = new SweepReport();
         var began = TimeProvider.System.GetTimestamp();
         try

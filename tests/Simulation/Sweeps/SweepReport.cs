@@ -12,7 +12,8 @@ internal sealed partial class SweepReport
     private readonly Lock _gate = new();
     private readonly SortedDictionary<Rule, SortedSet<int>> _seedsByRule = [];
     private readonly SortedDictionary<int, string> _smallestRuns = [];
-    private readonly Dictionary<string, long> _excuses = Excuse.All.ToDictionary(static each => each.Name, static _ => 0L);
+    private readonly Dictionary<string, long> _excuses =
+        Excuse.All.ToDictionary(static each => each.Name, static _ => 0L);
     private readonly Dictionary<string, (int Runs, int Failed)> _totals = [];
 
     /// <summary>What the other simulations have found, and the output of processes that have crashed.</summary>
@@ -87,8 +88,11 @@ internal sealed partial class SweepReport
             var broken = rules.Where(_seedsByRule.ContainsKey).ToList();
             var seeds = broken.SelectMany(rule => _seedsByRule[rule]).Distinct().Count();
             output.WriteLine($"  {seeds,9} {(rules.Key == 0 ? "no promise" : $"promise {rules.Key}")}");
-            broken.ForEach(rule => output.WriteLine(
-                $"            {rule}: {_seedsByRule[rule].Count}, such as {string.Join(' ', _seedsByRule[rule].Take(ListedSeeds))}"));
+            foreach (var rule in broken)
+            {
+                var examples = string.Join(' ', _seedsByRule[rule].Take(ListedSeeds));
+                output.WriteLine($"            {rule}: {_seedsByRule[rule].Count}, such as {examples}");
+            }
         }
 
         output.WriteLine();
@@ -101,5 +105,6 @@ internal sealed partial class SweepReport
         output.WriteLine($"{all} seeds in {elapsed.TotalSeconds:0} s, {all / elapsed.TotalSeconds:0.0} a second");
     }
 
-    private static int NumberOf(Match line, int group) => int.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture);
+    private static int NumberOf(Match line, int group) =>
+        int.Parse(line.Groups[group].Value, CultureInfo.InvariantCulture);
 }

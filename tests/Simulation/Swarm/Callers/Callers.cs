@@ -46,8 +46,8 @@ internal sealed class Callers(World world) : IDisposable
             ? other
             : caller;
 
-    /// <summary>Whether a message is the call of a lock that has passed a caller's router. A silo confirms and describes
-    /// leases for its standbys too, so those calls of its HTTP API are left out.</summary>
+    /// <summary>Whether a message is the call of a lock that has passed a caller's router. A silo confirms and
+    /// describes leases for its standbys too, so those calls of its HTTP API are left out.</summary>
     public bool UsesRouter(Message message) => message.LockCall is { } call && !_withoutRouter.Contains(message.Sender)
         && (message.Sender is ClientProcess || message.Source.Type == Catalog.CallingGrainType
             || (message.Source == message.Sender.ClientId
@@ -79,8 +79,8 @@ internal sealed class Callers(World world) : IDisposable
             case CallerKind.Protocol:
                 var process = world.Cluster.AddClient(name);
                 _withoutRouter.Add(process);
-                return new ProtocolCaller(
-                    process, process.Services.GetRequiredService<IGrainFactory>().GetGrain<ILockGrain>(Caller.Key.Value));
+                var grains = process.Services.GetRequiredService<IGrainFactory>();
+                return new ProtocolCaller(process, grains.GetGrain<ILockGrain>(Caller.Key.Value));
             case CallerKind.Http:
                 return StartHttpCaller(world.NewNode(name));
             default:

@@ -64,7 +64,8 @@ internal sealed class Flow(World world, Random random)
         };
     }
 
-    private TimeSpan DrawWait() => random.Chance(0.35) ? TimeSpan.Zero : random.Between(0.02, random.Chance(0.6) ? 4 : 18);
+    private TimeSpan DrawWait() =>
+        random.Chance(0.35) ? TimeSpan.Zero : random.Between(0.02, random.Chance(0.6) ? 4 : 18);
 
     private TimeSpan? DrawCancellation() => Uses(Switch.Cancellations, 0.3) ? random.Between(0, 2) : null;
 
@@ -77,7 +78,8 @@ internal sealed class Flow(World world, Random random)
     private async Task UseAsync(HeldLock held, AcquireOptions options)
     {
         var reentries = options.ReentrancyScope.IsNone ? 0 : random.Next(1, 4);
-        var nested = Task.WhenAll(Enumerable.Range(0, reentries).Select(_ => ReenterAsync(held.Caller, options)).ToList());
+        var nested = Task.WhenAll(
+            Enumerable.Range(0, reentries).Select(_ => ReenterAsync(held.Caller, options)).ToList());
         await WorkAsync();
         if (Uses(Switch.Queries, 0.5))
         {
@@ -95,7 +97,8 @@ internal sealed class Flow(World world, Random random)
         await nested;
     }
 
-    private Task WorkAsync() => world.DelayAsync(random.Between(0, random.Chance(0.5) ? 1 : random.Chance(0.7) ? 6 : 25));
+    private Task WorkAsync() =>
+        world.DelayAsync(random.Between(0, random.Chance(0.5) ? 1 : random.Chance(0.7) ? 6 : 25));
 
     private async Task ReenterAsync(Caller outer, AcquireOptions options)
     {
@@ -123,7 +126,8 @@ internal sealed class Flow(World world, Random random)
         }
     }
 
-    /// <summary>Detaches a lock, and resumes it in any process: soon, around its expiry, or after its release.</summary>
+    /// <summary>Detaches a lock, and resumes it in any process: soon, around its expiry, or after its
+    /// release.</summary>
     private async Task PassOnAsync(HeldHandle held)
     {
         if (await held.TryDetachAsync() is not { } saved)

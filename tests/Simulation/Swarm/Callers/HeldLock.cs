@@ -13,14 +13,19 @@ internal abstract class HeldLock(Caller caller, Claim claim)
     /// <summary>For how long the holder may rely on it, by the holder's clock.</summary>
     public abstract TimeSpan ValidFor { get; }
 
+    /// <summary>Whether the holder has been told of a loss without asking.</summary>
+    public abstract bool IsLossSignalled { get; }
+
     protected Checker Checker => caller.World.Checker;
 
     public Task<bool> TryUpgradeAsync(TimeSpan wait, TimeSpan? cancelAfter) => caller.RunAsync(async () =>
     {
+        Checker.Read(Claim);
         var upgrade = Checker.OnAsked(caller, Claim.Options with { Mode = LockMode.Exclusive, Wait = wait }, Claim);
         using var cancellation = new CancellationTokenSource(cancelAfter ?? Timeout.InfiniteTimeSpan, caller.Node);
         var isUpgraded = false;
-        var failure = await caller.CatchAsync(async () => isUpgraded = await UpgradeOrLoseAsync(wait, cancellation.Token));
+        var failure = await caller.CatchAsync(
+            async () => isUpgraded = await UpgradeOrLoseAsync(wait, cancellation.Token));
         if (isUpgraded)
         {
             Claim = upgrade;

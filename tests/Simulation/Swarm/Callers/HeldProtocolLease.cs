@@ -15,6 +15,9 @@ internal sealed class HeldProtocolLease(
 
     public override TimeSpan ValidFor => _isOver ? TimeSpan.Zero : TimeMath.Later(_validUntil, Now) - Now;
 
+    /// <summary>The caller has no signal but its own clock.</summary>
+    public override bool IsLossSignalled => true;
+
     private TimeSpan Now => Caller.Node.Monotonic();
 
     private ProtocolCaller Protocol => (ProtocolCaller)Caller;
@@ -29,21 +32,14 @@ internal sealed class HeldProtocolLease(
                 static result => result.Outcome == LockOutcome.Unavailable);
             if (ValidFor > TimeSpan.Zero && Claim.Reader is null && Claim.Mode == call.Mode)
             {
-                Checker.OnRepeated(Claim, isSameGrant: repeated.Grant?.LeaseId == _grant.LeaseId, $"{repeated.Outcome}");
+                Checker.OnRepeated(Claim, repeated.Grant?.LeaseId == _grant.LeaseId, $"{repeated.Outcome}");
             }
         });
-        while (ValidFor > TimeSpan.Zero)
+        while (ValidFor > TimeSpan.FromMilliseconds(100))
         {
             await Task.Delay(ValidFor / 3, Caller.Node);
             await Caller.CatchAsync(RenewAsync);
-            if (ValidFor < TimeSpan.FromMilliseconds(100))
-            {
-                break;
-            }
         }
-
-        await Task.Delay(ValidFor, Caller.Node);
-        Lose();
     }
 
     protected override async Task<bool> UpgradeAsync(TimeSpan wait, CancellationToken cancellationToken)
@@ -90,20 +86,11 @@ internal sealed class HeldProtocolLease(
             static result => result.Outcome == RenewOutcome.Unavailable);
         if (result.Outcome != RenewOutcome.Renewed)
         {
-            Lose();
+            _isOver = true;
         }
         else if (ValidFor > TimeSpan.Zero)
         {
             _validUntil = EndOfValidity(renewedAt, result.ValidFor);
-        }
-    }
-
-    private void Lose()
-    {
-        if (!_isOver)
-        {
-            _isOver = true;
-            Checker.OnLost(Claim);
         }
     }
 }

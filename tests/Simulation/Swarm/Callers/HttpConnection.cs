@@ -4,6 +4,8 @@ namespace LockActors.Simulation.Swarm;
 /// leaves a request unanswered.</summary>
 internal sealed class HttpConnection(World world, Node client) : HttpMessageHandler
 {
+    private static readonly TimeSpan ResetLatency = TimeSpan.FromMilliseconds(3);
+
     private SiloProcess? _server;
 
     /// <summary>The servers that have got its requests.</summary>
@@ -14,10 +16,12 @@ internal sealed class HttpConnection(World world, Node client) : HttpMessageHand
     {
         var server = _server = _server is { Status: SiloStatus.Active, Node.IsGone: false }
             ? _server
-            : world.Simulator.Random.OneOf(world.Cluster.Running) ?? throw new HttpRequestException("Connection refused");
+            : world.Simulator.Random.OneOf(world.Cluster.Running)
+                ?? throw new HttpRequestException("Connection refused");
         Servers.Add(server.Node);
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
-        var response = new TaskCompletionSource<HttpResponseMessage>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var response =
+            new TaskCompletionSource<HttpResponseMessage>(TaskCreationOptions.RunContinuationsAsynchronously);
         var aborted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         world.Network.Send(client, server.Node, () => world.Watch(ServeAsync()));
         world.Ended += OnEnded;
@@ -46,11 +50,11 @@ internal sealed class HttpConnection(World world, Node client) : HttpMessageHand
         {
             if (process == server.Node)
             {
-                client.After(TimeSpan.FromMilliseconds(3), () => response.TrySetException(new HttpRequestException("Reset")));
+                client.After(ResetLatency, () => response.TrySetException(new HttpRequestException("Reset")));
             }
             else if (process == client)
             {
-                server.Node.After(TimeSpan.FromMilliseconds(3), () => aborted.TrySetResult());
+                server.Node.After(ResetLatency, () => aborted.TrySetResult());
             }
         }
     }

@@ -47,7 +47,8 @@ internal sealed class LockServer
     }
 
     /// <param name="aborted">Completes when the client has closed its connection.</param>
-    public async Task<HttpResponseMessage> ServeAsync(Node client, HttpRequestMessage request, byte[] body, Task aborted)
+    public async Task<HttpResponseMessage> ServeAsync(
+        Node client, HttpRequestMessage request, byte[] body, Task aborted)
     {
         ApplicationFilter.SetTenant(_silo.World);
         using var abort = new CancellationTokenSource();

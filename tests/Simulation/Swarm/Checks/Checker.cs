@@ -55,7 +55,7 @@ internal sealed class Checker
             before.DoneAt = Now;
         }
 
-        Sample(claim);
+        KeepReading(claim);
         _grants.Check(claim);
     }
 
@@ -82,6 +82,32 @@ internal sealed class Checker
         }
     }
 
+    /// <summary>Reads the validity of a holder. A paused one is left alone, because reading makes its client act.
+    /// </summary>
+    public void Read(Claim claim)
+    {
+        if (claim is not { State: ClaimState.Held, Caller.Node.IsFrozen: false } || claim.LostAt <= Now)
+        {
+            return;
+        }
+
+        var wasSignalled = claim.Held!.IsLossSignalled;
+        if (claim.Held.ValidFor is { Ticks: > 0 } validFor)
+        {
+            claim.ValidUntil = TimeMath.Later(claim.ValidUntil, claim.Caller.Node.EndOf(validFor));
+            claim.LongestValidity = TimeMath.Later(claim.LongestValidity, validFor);
+            _grants.CheckValidity(claim, validFor);
+            return;
+        }
+
+        if (!wasSignalled && claim.ValidUntil > claim.AnsweredAt && Now > claim.ValidUntil + (History.Lag / 10))
+        {
+            _world.Report.Add(Rule.LossSignalled, $"the LostToken of {claim} has not fired at the end of its validity");
+        }
+
+        OnLost(claim);
+    }
+
     public void OnLost(Claim claim)
     {
         _world.Trail?.Add($"{claim} is told that it has LOST the lock");
@@ -96,7 +122,7 @@ internal sealed class Checker
     public void OnReleasing(Claim claim)
     {
         _world.Trail?.Add($"{claim} releases");
-        Sample(claim);
+        Read(claim);
         claim.State = ClaimState.Releasing;
         claim.ReleasedAt = Now;
     }
@@ -114,7 +140,7 @@ internal sealed class Checker
 
     public void OnDetaching(Claim claim)
     {
-        Sample(claim);
+        Read(claim);
         claim.State = ClaimState.Detaching;
     }
 
@@ -129,7 +155,7 @@ internal sealed class Checker
     }
 
     public Claim OnResuming(Caller caller, Claim saved) =>
-        Add(new(caller, saved.Options with { MinHold = TimeSpan.Zero, KeepIdle = TimeSpan.Zero }, Now) { Saved = saved });
+        Add(new(caller, saved.Options with { MinHold = default, KeepIdle = default }, Now) { Saved = saved });
 
     public void OnResumed(Claim resume, HeldLock? held, Exception? failure)
     {
@@ -179,7 +205,8 @@ internal sealed class Checker
     /// <summary>A broken invariant is a finding even if the caller retries.</summary>
     public void OnResponse(Response response)
     {
-        if (response.Exception is { } error and not (OrleansException or TimeoutException or UnauthorizedAccessException))
+        if (response.Exception is { } error
+            and not (OrleansException or TimeoutException or UnauthorizedAccessException))
         {
             _world.Report.Add(Rule.NoError, $"a grain has thrown {error}");
         }
@@ -195,27 +222,19 @@ internal sealed class Checker
     private Claim Add(Claim claim)
     {
         _world.Trail?.Add(
-            $"{claim} ASKS, TTL {claim.Options.Ttl.TotalSeconds:0.0}, MinHold {claim.Options.MinHold.TotalSeconds:0.0}, "
-            + $"KeepIdle {claim.Options.KeepIdle.TotalSeconds:0.0}, {claim.Options.Permits} permit(s)");
+            $"{claim} ASKS, TTL {claim.Options.Ttl.TotalSeconds:0.0}, {claim.Options.Permits} permit(s), "
+            + $"MinHold {claim.Options.MinHold.TotalSeconds:0.0}, KeepIdle {claim.Options.KeepIdle.TotalSeconds:0.0}");
         _history.Claims.Add(claim);
         return claim;
     }
 
-    /// <summary>Reads the validity of a holder now, and again for as long as it holds the lock.</summary>
-    private void Sample(Claim claim)
+    /// <summary>Reads a holder now, and again for as long as it holds the lock.</summary>
+    private void KeepReading(Claim claim)
     {
-        if (claim.Held!.ValidFor is { Ticks: > 0 } validFor)
+        Read(claim);
+        if (claim.State is ClaimState.Held or ClaimState.Detaching && claim.LostAt > Now)
         {
-            claim.ValidUntil = TimeMath.Later(claim.ValidUntil, claim.Caller.Node.EndOf(validFor));
-            claim.LongestValidity = TimeMath.Later(claim.LongestValidity, validFor);
-            _grants.CheckValidity(claim, validFor);
-            _world.Simulator.After(SampleInterval, () =>
-            {
-                if (claim.State == ClaimState.Held)
-                {
-                    Sample(claim);
-                }
-            });
+            _world.Simulator.After(SampleInterval, () => KeepReading(claim));
         }
     }
 

@@ -3,8 +3,8 @@ using LockActors.Engine;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>An acquire, an upgrade or a resume, from its call until its caller is done with the lock. All times are true
-/// times.</summary>
+/// <summary>An acquire, an upgrade or a resume, from its call until its caller is done with the lock. All times are
+/// true times.</summary>
 internal sealed class Claim(Caller caller, AcquireOptions options, TimeSpan askedAt)
 {
     public Caller Caller => caller;
@@ -77,9 +77,10 @@ internal sealed class Claim(Caller caller, AcquireOptions options, TimeSpan aske
     /// <summary>Whether it can hold the lock together with all of some other claims.</summary>
     public bool FitsBeside(IEnumerable<Claim> claims)
     {
-        var others = claims.Where(other => !HasHolderOf(other)).DistinctBy(static other => (other.Origin, other.Mode)).ToList();
-        return !others.Exists(ConflictsWith)
-            && (Mode != LockMode.Semaphore || options.Permits + others.Sum(static each => each.Options.Permits) <= options.Limit);
+        var others = claims.Where(other => !HasHolderOf(other))
+            .DistinctBy(static other => (other.Origin, other.Mode)).ToList();
+        var permits = options.Permits + others.Sum(static each => each.Options.Permits);
+        return !others.Exists(ConflictsWith) && (Mode != LockMode.Semaphore || permits <= options.Limit);
     }
 
     public override string ToString() =>

@@ -35,7 +35,8 @@ internal sealed record Excuse(string Name, string Sentence, string Page = "refer
         new(nameof(AbandonedRequest), "The waiter keeps its position for 6 s (`LivenessWindow`)");
 
     public static readonly Excuse CancelledUpgrade = new(
-        nameof(CancelledUpgrade), "If an upgrade is cancelled just as it is written, its caller may keep the write lock");
+        nameof(CancelledUpgrade),
+        "If an upgrade is cancelled just as it is written, its caller may keep the write lock");
 
     public static readonly Excuse CrashedHolder = new(nameof(CrashedHolder), "Its lock is free when the TTL is over.");
 
@@ -66,19 +67,20 @@ internal sealed record Excuse(string Name, string Sentence, string Page = "refer
     public static readonly Excuse NoStandby = new(
         nameof(NoStandby), "The silo's keys are then unavailable until Orleans has detected the failure", Failures);
 
-    public static readonly Excuse SlowFailover =
-        new(nameof(SlowFailover), "Within [about 2 s](../benchmarks/DETAILS.md#a-silo-that-hangs-or-crashes)", Failures);
+    public static readonly Excuse SlowFailover = new(
+        nameof(SlowFailover), "Within [about 2 s](../benchmarks/DETAILS.md#a-silo-that-hangs-or-crashes)", Failures);
 
     public static readonly Excuse LoadShedding = new(nameof(LoadShedding), "and acquires back off.");
 
     public static readonly Excuse OrderInFault =
         new(nameof(OrderInFault), "it is passed over while it is disconnected. [Standbys]");
 
-    public static readonly Excuse OrderWithoutServer =
-        new(nameof(OrderWithoutServer), "[processes without a server](#order-without-a-server) have further exceptions.");
+    public static readonly Excuse OrderWithoutServer = new(
+        nameof(OrderWithoutServer), "[processes without a server](#order-without-a-server) have further exceptions.");
 
     public static readonly Excuse Handoff = new(
         nameof(Handoff), "Waiters are served in order of arrival, apart from [local hand-off]", "start/PROMISES.md");
 
-    public static IEnumerable<Excuse> All => typeof(Excuse).GetFields().Select(static each => (Excuse)each.GetValue(null)!);
+    public static IEnumerable<Excuse> All =>
+        typeof(Excuse).GetFields().Select(static each => (Excuse)each.GetValue(null)!);
 }

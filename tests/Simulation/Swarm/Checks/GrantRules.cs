@@ -42,15 +42,25 @@ internal sealed class GrantRules(World world, History history)
             world.Report.Add(Rule.Validity, $"{claim} is valid for {validFor} of {claim.Ttl}");
         }
 
-        if (world.Store.Lease is { } lease && lease.Token.Value == claim.Token && claim.Caller.Node.EndOf(validFor) > Now + lease.Left)
+        if (world.Store.Lease is { } lease && lease.Token.Value == claim.Token
+            && claim.Caller.Node.EndOf(validFor) > Now + lease.Left)
         {
             world.Report.AddUnlessExcused(
-                history.DataLossesOf(claim, Now) is not [] ? Excuse.AwaitsRestore : history.MayBeRevoked(claim, Now) ? Excuse.Revoke : null,
+                history.DataLossesOf(claim, Now) is not [] ? Excuse.AwaitsRestore
+                : history.MayBeRevoked(claim, Now) ? Excuse.Revoke
+                : null,
                 Rule.Validity,
                 $"{claim} is valid for {validFor}, but the store keeps its lease only for {lease.Left}");
         }
 
-        var renewedAt = claim.ValidUntil - TimeMath.Later(claim.Ttl, (claim.LongestValidity * 1.01) + Checker.SampleInterval);
+        CheckRenewalAfterRevoke(claim);
+    }
+
+    /// <summary>Validity counts from before a renewal was sent, so its end shows when that was.</summary>
+    private void CheckRenewalAfterRevoke(Claim claim)
+    {
+        var longestRenewal = TimeMath.Later(claim.Ttl, (claim.LongestValidity * 1.01) + Checker.SampleInterval);
+        var renewedAt = claim.ValidUntil - longestRenewal;
         var revoke = history.Revokes.Find(revoke => revoke.HasSucceeded && revoke.Token == claim.Token
             && claim.AnsweredAt < revoke.AskedAt && renewedAt > revoke.AnsweredAt + History.Lag);
         if (revoke is not null)
@@ -76,7 +86,9 @@ internal sealed class GrantRules(World world, History history)
         }
 
         var entitled = others.FindAll(other => ExcuseOf(grant, other) is null);
-        var rival = grant.FitsBeside(entitled) ? others.Except(entitled).First() : entitled.Find(grant.ConflictsWith) ?? entitled[0];
+        var rival = grant.FitsBeside(entitled)
+            ? others.Except(entitled).First()
+            : entitled.Find(grant.ConflictsWith) ?? entitled[0];
         var rule = (grant.Mode, rival.Mode) switch
         {
             (LockMode.Semaphore, LockMode.Semaphore) => Rule.Permits,
@@ -97,7 +109,8 @@ internal sealed class GrantRules(World world, History history)
 
     private void CheckToken(Claim grant)
     {
-        foreach (var earlier in history.Claims.Where(other => other is { WasGranted: true, Saved: null } && other != grant))
+        var grants = history.Claims.Where(static other => other is { WasGranted: true, Saved: null });
+        foreach (var earlier in grants.Except([grant]))
         {
             var isSameHolder = grant.HasHolderOf(earlier) && grant.Reader is null;
             var mayShareToken = isSameHolder || (grant.IsReader && earlier.IsReader);
@@ -121,7 +134,8 @@ internal sealed class GrantRules(World world, History history)
 
     private void CheckResumption(Claim resume)
     {
-        var released = history.Claims.Find(other => other.Origin == resume.Origin && other.State == ClaimState.Released);
+        var released = history.Claims.Find(
+            other => other.Origin == resume.Origin && other.State == ClaimState.Released);
         if (released is not null && resume.Options.ReentrancyScope.IsNone
             && resume.Origin.AnsweredAt + resume.Origin.Options.MinHold + History.Lag < released.ReleasedAt)
         {
@@ -148,12 +162,14 @@ internal sealed class GrantRules(World world, History history)
     /// <summary>The cases of "When a lease is not restored" in docs/stores/REDIS.md.</summary>
     private bool HadNoRestorer(Claim claim) => history.DataLossesOf(claim, Now).Exists(loss =>
     {
-        var faults = world.Faults.During(loss.From, loss.Until + (2 * History.RetryTime));
-        bool HasFailed(Node process) => history.Ends.GetValueOrDefault(process, TimeMath.Never) <= loss.Until + (2 * History.RetryTime)
-            || faults.Exists(fault => fault.Victim == process && !fault.IsOfMessage);
-
+        var restoredAt = loss.Until + (2 * History.RetryTime);
+        var faults = world.Faults.During(loss.From, restoredAt);
+        var silos = world.Cluster.Silos.Where(silo => silo.HostsLocks && silo.StartedAt < loss.From);
         return claim.Caller.Service is not null
             ? HasFailed(claim.Origin.Caller.Node)
-            : world.Cluster.Silos.Where(silo => silo.HostsLocks && silo.StartedAt < loss.From).All(silo => HasFailed(silo.Node));
+            : silos.All(silo => HasFailed(silo.Node));
+
+        bool HasFailed(Node process) => history.EndOf(process) <= restoredAt
+            || faults.Exists(fault => fault.Victim == process && !fault.IsOfMessage);
     });
 }

@@ -1,3 +1,5 @@
+using LockActors.Engine;
+
 namespace LockActors.Simulation.Swarm;
 
 /// <summary>The calls of a run, and the questions about them that several rules ask.</summary>
@@ -21,8 +23,8 @@ internal sealed class History(World world)
     /// <summary>The claims whose holders may rely on the lock now.</summary>
     public IEnumerable<Claim> Holders => Claims.Where(claim => claim.State switch
     {
-        ClaimState.Held => claim.Held!.ValidFor > TimeSpan.Zero,
-        ClaimState.Detaching or ClaimState.Detached => Now < claim.ValidUntil && Now < claim.LostAt,
+        ClaimState.Held when !claim.Caller.Node.IsFrozen => claim.Held!.ValidFor > TimeSpan.Zero,
+        ClaimState.Held or ClaimState.Detaching or ClaimState.Detached => Now < claim.ValidUntil && Now < claim.LostAt,
         _ => false,
     });
 
@@ -30,6 +32,8 @@ internal sealed class History(World world)
     public bool PassesLeasesOn => world.Settings.Has(Switch.Handoffs) || world.Settings.Has(Switch.Caching);
 
     private TimeSpan Now => world.Simulator.Now;
+
+    public TimeSpan EndOf(Node process) => Ends.GetValueOrDefault(process, TimeMath.Never);
 
     /// <summary>Whether a revoke may have ended the lease of a claim by some moment.</summary>
     public bool MayBeRevoked(Claim claim, TimeSpan at) => Revokes.Exists(revoke =>
@@ -41,9 +45,10 @@ internal sealed class History(World world)
 
         // A client passes a lease on for as long as it is valid, and other holders may join a shared one.
         var isOwnLease = !PassesLeasesOn && claim.Origin is { Mode: LockMode.Exclusive };
+        var leaseBegan = claim.Origin.AskedAt - (PassesLeasesOn ? claim.Ttl : TimeSpan.Zero);
         return isOwnLease && revoke.Token is { } token
             ? claim.Token == token
-            : revoke.AnsweredAt > at || claim.Origin.AskedAt - (PassesLeasesOn ? claim.Ttl : TimeSpan.Zero) <= EndOf(revoke);
+            : revoke.AnsweredAt > at || leaseBegan <= EndOf(revoke);
     });
 
     /// <summary>The data losses between the acquire of a claim and some moment, or just before that acquire, which its

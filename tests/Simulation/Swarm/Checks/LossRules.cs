@@ -15,8 +15,8 @@ internal sealed class LossRules(World world, History history)
     {
         var hasExpired = Now >= claim.ValidUntil - History.Lag;
         var excuse = ExcuseOfDenial(claim) ?? (hasExpired ? ExcuseOfExpiry(claim) : null);
-        world.Report.AddUnlessExcused(
-            excuse, RuleOf(claim), $"{claim} has lost its lock, which was valid until {claim.ValidUntil.TotalSeconds:0.000}");
+        var text = $"{claim} has lost its lock, which was valid until {claim.ValidUntil.TotalSeconds:0.000}";
+        world.Report.AddUnlessExcused(excuse, RuleOf(claim), text);
     }
 
     public void CheckDeniedRelease(Claim claim)

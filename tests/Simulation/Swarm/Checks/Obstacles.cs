@@ -6,8 +6,8 @@ namespace LockActors.Simulation.Swarm;
 /// fault for as long as the manual allows.</summary>
 internal sealed class Obstacles(World world, History history)
 {
-    /// <summary>Each abandoned waiter may be granted the lock for a confirm window, until the liveness window has removed
-    /// the rest.</summary>
+    /// <summary>Each abandoned waiter may be granted the lock for a confirm window, until the liveness window has
+    /// removed the rest.</summary>
     private static readonly TimeSpan SettleTime =
         LockLimits.Default.LivenessWindow + LockLimits.Default.ConfirmWindow + TimeSpan.FromSeconds(1);
 
@@ -15,107 +15,140 @@ internal sealed class Obstacles(World world, History history)
     /// </summary>
     private static readonly TimeSpan ExpirySlack = TimeSpan.FromSeconds(2.5);
 
+    /// <summary>How long a client needs for a call in the background.</summary>
+    private static readonly TimeSpan BackgroundCall = 2 * History.Lag;
+
+    /// <summary>The excuses that end without the expiry of a lease.</summary>
+    private static readonly Excuse?[] Brief = [null, Excuse.AbandonedRequest, Excuse.MinHold, Excuse.Cancellation];
+
     private readonly Outages _outages = new(world);
 
-    public IEnumerable<Obstacle> All => history.Claims.SelectMany(Of)
-        .Concat(history.ThirdPartyLocks.Select(static held => new Obstacle(held.From, held.Until + History.Lag, null) { IsTotal = true }));
+    public IEnumerable<Obstacle> All => history.Claims.SelectMany(Of).Concat(history.ThirdPartyLocks.Select(
+        static held => new Obstacle(held.From, held.Until + History.Lag, Excuse: null) { IsTotal = true }));
 
-    public TimeSpan SettlesAt => All.Where(static each => each.Excuse is null || each.Excuse == Excuse.AbandonedRequest
-            || each.Excuse == Excuse.MinHold || each.Excuse == Excuse.Cancellation)
+    public TimeSpan SettlesAt => All.Where(static each => Brief.Contains(each.Excuse))
         .Select(static each => each.Until).Append(world.Faults.EndsAt).Append(world.MessageFaults.Until).Max();
 
-    public TimeSpan LeasesExpireAt => 
+    public TimeSpan LeasesExpireAt =>
         All.Concat(_outages.GracePeriods).Select(static each => each.Until).Append(SettlesAt).Max();
 
-    private IEnumerable<Obstacle> Of(Claim claim)
+    private static Obstacle For(Claim claim, TimeSpan until, Excuse? excuse) =>
+        new(claim.AskedAt, until, excuse) { Claim = claim };
+
+    /// <summary>A refused try-acquire or resume has never stood in the queue.</summary>
+    private static bool HasQueued(Claim claim) =>
+        claim.State != ClaimState.Refused || (claim.Options.Wait > TimeSpan.Zero && claim.Saved is null);
+
+    private IEnumerable<Obstacle> Of(Claim claim) =>
+        WithoutFaults(claim).Concat(OfCancelledUpgrade(claim)).Concat(AfterFaults(claim)).Concat(AfterDataLoss(claim));
+
+    private IEnumerable<Obstacle> WithoutFaults(Claim claim)
     {
-        var (askedAt, doneAt) = (claim.AskedAt, TimeMath.Earlier(claim.DoneAt, world.Simulator.Now));
-        var isRefusedTry = claim is { State: ClaimState.Refused, Options.Wait.Ticks: 0 } or { State: ClaimState.Refused, Saved: not null };
-        if (!isRefusedTry)
+        if (HasQueued(claim))
         {
-            yield return new(askedAt, doneAt, null) { Claim = claim };
+            yield return For(claim, DoneAt(claim), excuse: null);
         }
 
-        // The client may go on working for the claim in the background.
-        var keptUntil = claim.WasGranted ? claim.Origin.AnsweredAt + (claim.Origin.Options.MinHold * 1.02) : doneAt;
-        var cachedFor = claim.WasGranted ? claim.Options.KeepIdle * 1.01 : TimeSpan.Zero;
-        var busyUntil = TimeMath.Later(keptUntil, doneAt + cachedFor) + (2 * History.Lag);
-        if (keptUntil > claim.ReleasedAt)
+        if (KeptUntil(claim) > claim.ReleasedAt)
         {
-            yield return For(keptUntil + (2 * History.Lag), Excuse.MinHold);
+            yield return For(claim, KeptUntil(claim) + BackgroundCall, Excuse.MinHold);
         }
 
         if (claim.State == ClaimState.Cancelled)
         {
-            yield return For(doneAt + (2 * History.Lag), Excuse.Cancellation);
+            yield return For(claim, DoneAt(claim) + BackgroundCall, Excuse.Cancellation);
         }
+    }
 
-        if (claim is { Reader: { } reader, WasGranted: false }
-            && world.Store.Upgrades.Exists(at => at >= askedAt && at <= doneAt + LockLimits.Default.ConfirmWindow))
-        {
-            foreach (var obstacle in Of(reader).Concat(history.Claims.Where(other => other.Saved == reader).SelectMany(Of)))
-            {
-                yield return For(obstacle.Until, Excuse.CancelledUpgrade);
-            }
-        }
+    /// <summary>An upgrade that was written although its caller had given up lasts as long as its reader.</summary>
+    private IEnumerable<Obstacle> OfCancelledUpgrade(Claim claim)
+    {
+        var latestWrite = DoneAt(claim) + LockLimits.Default.ConfirmWindow;
+        return claim is { Reader: { } reader, WasGranted: false }
+            && world.Store.Upgrades.Exists(at => at >= claim.AskedAt && at <= latestWrite)
+            ? history.Claims.Where(other => other == reader || other.Saved == reader).SelectMany(Of)
+                .Select(obstacle => For(claim, obstacle.Until, Excuse.CancelledUpgrade))
+            : [];
+    }
 
-        var faults = world.Faults.During(askedAt, busyUntil);
-        var settledAt = faults is [] ? busyUntil : world.Faults.AfterQuietTime(busyUntil, SettleTime);
+    private IEnumerable<Obstacle> AfterFaults(Claim claim)
+    {
+        var faults = FaultsOf(claim);
+        var settledAt = SettledAt(claim);
         if (faults is not [])
         {
-            // A standby completes a release, so only the late calls at a silo that returns can still be in the way.
-            var isReleasedAtStandby = claim.State == ClaimState.Released && faults.TrueForAll(fault => _outages.HasStandby(fault, claim.Caller));
-            var reason = cachedFor > TimeSpan.Zero ? Excuse.CachedLease : Excuse.AbandonedRequest;
-            yield return For(isReleasedAtStandby ? busyUntil + History.RetryTime : settledAt, reason) with { From = doneAt };
-            yield return For(settledAt, reason) with { From = TimeMath.Later(doneAt, faults.Min(static fault => fault.Until)) };
+            // A standby completes a release. Only the late calls at a silo that returns can then be in the way.
+            var isReleasedAtStandby = claim.State == ClaimState.Released
+                && faults.TrueForAll(fault => _outages.HasStandby(fault, claim.Caller));
+            var reason = CachedFor(claim) > TimeSpan.Zero ? Excuse.CachedLease : Excuse.AbandonedRequest;
+            var lastCall = isReleasedAtStandby ? BusyUntil(claim) + History.RetryTime : settledAt;
+            var firstRecovery = TimeMath.Later(DoneAt(claim), faults.Min(static fault => fault.Until));
+            yield return For(claim, lastCall, reason) with { From = DoneAt(claim) };
+            yield return For(claim, settledAt, reason) with { From = firstRecovery };
         }
 
-        var expiresAt = settledAt + LongestLeaseOf(claim);
-        if (WhyLeaseRemains(claim, faults, busyUntil) is { } excuse)
+        if (WhyLeaseRemains(claim, faults) is { } excuse)
         {
             // The other holds of a scope renew the lease of one that was left behind.
             var renewedUntil = history.Claims.Where(other => other.WasGranted && other.HasHolderOf(claim))
-                .Select(other => TimeMath.Earlier(other.DoneAt, world.Simulator.Now) + other.Options.MinHold)
-                .Append(settledAt).Max();
-            yield return For(renewedUntil + LongestLeaseOf(claim), excuse);
+                .Select(other => DoneAt(other) + other.Options.MinHold).Append(settledAt).Max();
+            yield return For(claim, renewedUntil + LongestLeaseOf(claim), excuse);
         }
 
-        if (!isRefusedTry && history.MayHaveUnknownHolders(claim, busyUntil))
+        if (HasQueued(claim) && history.MayHaveUnknownHolders(claim, BusyUntil(claim)))
         {
-            yield return For(expiresAt, Excuse.UnknownHolders) with { IsTotal = true };
+            yield return For(claim, settledAt + LongestLeaseOf(claim), Excuse.UnknownHolders) with { IsTotal = true };
         }
+    }
 
-        foreach (var loss in history.DataLossesOf(claim, expiresAt))
+    /// <summary>An ended lease comes back only with a replica, or with a process that has had another fault.</summary>
+    private IEnumerable<Obstacle> AfterDataLoss(Claim claim)
+    {
+        foreach (var loss in history.DataLossesOf(claim, SettledAt(claim) + LongestLeaseOf(claim)))
         {
             var recoveredAt = world.Faults.AfterQuietTime(loss.Until, SettleTime);
             var mayReturn = loss.Kind == Switch.Failovers
-                || world.Faults.During(askedAt, recoveredAt).Exists(static fault => !fault.LosesData);
-            yield return new(loss.From, recoveredAt + (mayReturn ? LongestLeaseOf(claim) : TimeSpan.Zero), mayReturn ? Excuse.ReturnedLease : Excuse.AwaitsRestore)
-            {
-                Claim = claim,
-                IsTotal = true,
-            };
+                || world.Faults.During(claim.AskedAt, recoveredAt).Exists(static fault => !fault.LosesData);
+            var obstacle = mayReturn
+                ? For(claim, recoveredAt + LongestLeaseOf(claim), Excuse.ReturnedLease)
+                : For(claim, recoveredAt, Excuse.AwaitsRestore);
+            yield return obstacle with { From = loss.From, IsTotal = true };
         }
-
-        Obstacle For(TimeSpan until, Excuse reason) => new(askedAt, until, reason) { Claim = claim };
     }
 
     /// <summary>Why the lease of a claim may stay until it expires; null if it may not.</summary>
-    private Excuse? WhyLeaseRemains(Claim claim, List<Fault> faults, TimeSpan busyUntil)
+    private Excuse? WhyLeaseRemains(Claim claim, List<Fault> faults)
     {
-        var hasEnded = history.Ends.GetValueOrDefault(claim.Caller.Node, TimeMath.Never) <= world.Faults.AfterQuietTime(busyUntil, History.Lag);
-        var losesMessages = faults.Exists(static fault => fault.LosesMessages);
+        var mayMissCleanup = faults.Exists(static fault => fault.LosesMessages)
+            || history.EndOf(claim.Caller.Node) <= world.Faults.AfterQuietTime(BusyUntil(claim), History.Lag);
         var releasesLater = claim.Origin.Options is { MinHold.Ticks: > 0 } or { KeepIdle.Ticks: > 0 };
         return claim.State switch
         {
             ClaimState.Crashed or ClaimState.Detached => Excuse.CrashedHolder,
             ClaimState.NotReleased when faults is not [] => Excuse.UnansweredRelease,
-            ClaimState.Released when releasesLater && (hasEnded || losesMessages) => Excuse.UnansweredRelease,
-            ClaimState.Failed or ClaimState.Cancelled when hasEnded || losesMessages => Excuse.LostGrant,
+            ClaimState.Released when releasesLater && mayMissCleanup => Excuse.UnansweredRelease,
+            ClaimState.Failed or ClaimState.Cancelled when mayMissCleanup => Excuse.LostGrant,
             ClaimState.Failed when claim.Saved is not null || !claim.Caller.HasHandles => Excuse.LostGrant,
             _ => null,
         };
     }
+
+    private TimeSpan DoneAt(Claim claim) => TimeMath.Earlier(claim.DoneAt, world.Simulator.Now);
+
+    private TimeSpan KeptUntil(Claim claim) =>
+        claim.WasGranted ? claim.Origin.AnsweredAt + (claim.Origin.Options.MinHold * 1.02) : DoneAt(claim);
+
+    private static TimeSpan CachedFor(Claim claim) => claim.WasGranted ? claim.Options.KeepIdle * 1.01 : TimeSpan.Zero;
+
+    /// <summary>Until when its client may work for a claim in the background, unless a fault delays that.</summary>
+    private TimeSpan BusyUntil(Claim claim) =>
+        TimeMath.Later(KeptUntil(claim), DoneAt(claim) + CachedFor(claim)) + BackgroundCall;
+
+    private List<Fault> FaultsOf(Claim claim) => world.Faults.During(claim.AskedAt, BusyUntil(claim));
+
+    /// <summary>When the last call of a claim has run, and the provisional grant for that call has ended.</summary>
+    private TimeSpan SettledAt(Claim claim) =>
+        FaultsOf(claim) is [] ? BusyUntil(claim) : world.Faults.AfterQuietTime(BusyUntil(claim), SettleTime);
 
     /// <summary>A shared lease lasts for up to twice the longest TTL of its holders.</summary>
     private TimeSpan LongestLeaseOf(Claim claim) => ExpirySlack + (claim.Origin.Mode == LockMode.Exclusive

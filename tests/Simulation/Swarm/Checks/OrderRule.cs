@@ -2,17 +2,19 @@ using LockActors.Engine;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>Promise 5: no caller gets the lock before an earlier waiter with which it conflicts. Upgrades and re-entries
-/// pass the queue.</summary>
+/// <summary>Promise 5: no caller gets the lock before an earlier waiter with which it conflicts. Upgrades and
+/// re-entries pass the queue.</summary>
 internal sealed class OrderRule(World world, History history)
 {
     public void Check()
     {
-        foreach (var grant in history.Claims.Where(claim => claim.WasGranted && claim.Origin == claim && !IsReentry(claim)))
+        var acquires = history.Claims.Where(static claim => claim.WasGranted && claim.Origin == claim);
+        foreach (var grant in acquires.Where(claim => !IsReentry(claim)))
         {
             foreach (var waiter in history.Claims.Where(waiter => WasPassed(waiter, grant)))
             {
-                world.Report.AddUnlessExcused(ExcuseOf(waiter, grant), Rule.Order, $"{grant} has passed {waiter}", grant.AnsweredAt);
+                world.Report.AddUnlessExcused(
+                    ExcuseOf(waiter, grant), Rule.Order, $"{grant} has passed {waiter}", grant.AnsweredAt);
             }
         }
     }
@@ -33,5 +35,6 @@ internal sealed class OrderRule(World world, History history)
 
     /// <summary>Whether another caller of its process may have stood in the queue for it.</summary>
     private bool WaitsLocally(Claim claim) => world.Settings.Has(Switch.Handoffs) && history.Claims.Exists(other =>
-        other != claim && other.Caller.Node == claim.Caller.Node && other.AskedAt <= claim.AskedAt && claim.AskedAt <= other.DoneAt);
+        other != claim && other.Caller.Node == claim.Caller.Node
+        && other.AskedAt <= claim.AskedAt && claim.AskedAt <= other.DoneAt);
 }

@@ -1,7 +1,7 @@
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>Finds the times in which the manual does not promise that a caller reaches its lock. The failure of one silo
-/// is no such time if a standby can serve the caller.</summary>
+/// <summary>Finds the times in which the manual does not promise that a caller reaches its lock. The failure of one
+/// silo is no such time if a standby can serve the caller.</summary>
 internal sealed class Outages(World world)
 {
     /// <summary>How long a switch to a standby takes at most, after repeated pauses or a cut from the store.</summary>
@@ -12,8 +12,8 @@ internal sealed class Outages(World world)
 
     private static readonly TimeSpan LongGraceTime = LockRequest.DefaultTtl * 1.05;
 
-    public IEnumerable<Obstacle> GracePeriods =>
-        world.Faults.During(TimeSpan.Zero, TimeSpan.MaxValue).Where(static fault => fault.LosesData).Select(GracePeriodOf);
+    public IEnumerable<Obstacle> GracePeriods => world.Faults.During(TimeSpan.Zero, TimeSpan.MaxValue)
+        .Where(static fault => fault.LosesData).Select(GracePeriodOf);
 
     public IEnumerable<Obstacle> Of(Caller caller, TimeSpan from, TimeSpan until, bool isAcquire)
     {
@@ -41,24 +41,33 @@ internal sealed class Outages(World world)
         return new(loss.From, restoredAt + (hasLostSilo ? LongGraceTime : TimeSpan.Zero), Excuse.GracePeriod);
     }
 
-    /// <summary>A call that a fault has swallowed ends with its timeout: Orleans' for the grain's own methods.</summary>
-    private static TimeSpan AftermathOf(Caller caller) =>
-        History.RetryTime + TimeSpan.FromSeconds(caller.Kind == CallerKind.Protocol ? 30 : caller.Kind == CallerKind.Http ? 25 : 0);
-
-    private Excuse? ExcuseOf(Fault fault, Caller caller, bool isAcquire) => fault switch
+    /// <summary>A call that a fault has swallowed ends with its timeout. That is Orleans' own for the grain's methods,
+    /// and outlasts the long poll over HTTP.</summary>
+    private static TimeSpan AftermathOf(Caller caller) => History.RetryTime + TimeSpan.FromSeconds(caller.Kind switch
     {
-        { IsOfStore: true } => Excuse.StoreUnavailable,
-        { Kind: Switch.ThirdPartyLocks or Switch.Deactivations or Switch.RepeatedMessages or Switch.AnyActivation } => null,
-        _ when fault.Victim == caller.Node && fault.Kind != Switch.StoreCuts && (fault.Peer is null || fault.IsOfMessage) =>
-            Excuse.CallerCutOff,
-        _ when caller.Service is { } process => fault.Victim == process ? Excuse.StoreUnavailable : null,
-        { IsOfMessage: true } => Excuse.CallerCutOff,
-        _ when fault.Kind != Switch.StoreCuts && caller.Servers.Any(server => server == fault.Victim || server == fault.Peer) =>
-            Excuse.CallerCutOff,
-        { Kind: Switch.LoadShedding } when isAcquire => Excuse.LoadShedding,
-        _ when fault.Victim != caller.Node && !IsSilo(fault.Victim) => null,
-        _ => HasStandby(fault, caller) ? null : Excuse.NoStandby,
-    };
+        CallerKind.Protocol => 30,
+        CallerKind.Http => 25,
+        _ => 0,
+    });
+
+    private Excuse? ExcuseOf(Fault fault, Caller caller, bool isAcquire)
+    {
+        var isOfProcess = fault.Kind != Switch.StoreCuts;
+        var hitsCaller = fault.Victim == caller.Node;
+        var hitsServer = caller.Servers.Any(server => server == fault.Victim || server == fault.Peer);
+        return fault switch
+        {
+            { IsOfStore: true } => Excuse.StoreUnavailable,
+            { Kind: Switch.ThirdPartyLocks or Switch.Deactivations } => null,
+            { Kind: Switch.RepeatedMessages or Switch.AnyActivation } => null,
+            _ when hitsCaller && isOfProcess && (fault.Peer is null || fault.IsOfMessage) => Excuse.CallerCutOff,
+            _ when caller.Kind == CallerKind.Direct => hitsCaller ? Excuse.StoreUnavailable : null,
+            _ when fault.IsOfMessage || (hitsServer && isOfProcess) => Excuse.CallerCutOff,
+            { Kind: Switch.LoadShedding } when isAcquire => Excuse.LoadShedding,
+            _ when !hitsCaller && !IsSilo(fault.Victim) => null,
+            _ => HasStandby(fault, caller) ? null : Excuse.NoStandby,
+        };
+    }
 
     private bool IsSilo(Node? process) => world.Cluster.Silos.Exists(silo => silo.Node == process);
 

@@ -5,8 +5,8 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>The rules for a caller that does not get the lock, or gets it late: promises 4, 6, 7 and 9.</summary>
 internal sealed class RefusalRules(World world, History history, Obstacles obstacles)
 {
-    /// <summary>An application's own store sends no notifications, so the waiters of another lock service poll it, every
-    /// 2 s at least.</summary>
+    /// <summary>An application's own store sends no notifications, so the waiters of another lock service poll it,
+    /// every 2 s at least.</summary>
     private readonly TimeSpan _healthyPatience = TimeSpan.FromSeconds(
         world.Settings.Has(Switch.OwnStore) && world.Settings.Has(Switch.DirectCallers) ? 2.2 : 0.5);
 
@@ -15,9 +15,11 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
 
     public void Check()
     {
-        foreach (var claim in history.Claims.Where(static claim => claim.Saved is null && claim.AnsweredAt < TimeMath.Never))
+        var answered = history.Claims.Where(static claim => claim.Saved is null && claim.AnsweredAt < TimeMath.Never);
+        foreach (var claim in answered)
         {
-            var around = _obstacles.FindAll(each => each.Claim != claim && each.Overlaps(claim.AskedAt, claim.AnsweredAt));
+            var around = _obstacles.FindAll(
+                each => each.Claim != claim && each.Overlaps(claim.AskedAt, claim.AnsweredAt));
             if (claim.State == ClaimState.Refused)
             {
                 world.Report.Refusals++;
@@ -42,7 +44,8 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
             var excuse = history.MayBeRevoked(outer, claim.AnsweredAt)
                 ? Excuse.Revoke
                 : around.Find(static each => each.IsTotal)?.Excuse ?? ExcuseOfTimeout(claim);
-            world.Report.AddUnlessExcused(excuse, Rule.Reentry, $"{claim} was refused beside {outer}", claim.AnsweredAt);
+            world.Report.AddUnlessExcused(
+                excuse, Rule.Reentry, $"{claim} was refused beside {outer}", claim.AnsweredAt);
             return;
         }
 
@@ -50,7 +53,10 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
         if (!KeepOut(claim, present))
         {
             world.Report.AddUnlessExcused(
-                ExcuseOfRefusal(claim, present, around), RuleOfRefusal(claim), $"{claim} was refused; {Stored(claim)}", claim.AnsweredAt);
+                ExcuseOfRefusal(claim, present, around),
+                RuleOfRefusal(claim),
+                $"{claim} was refused; {Stored(claim)}",
+                claim.AnsweredAt);
         }
     }
 
@@ -95,7 +101,8 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
         var until = TimeMath.Earlier(claim.AnsweredAt, claim.AskedAt + claim.Options.Wait);
         if (OuterHoldOf(claim) is { } outer && !history.MayBeRevoked(outer, until))
         {
-            CheckWait(Rule.Reentry, claim, TimeMath.Earlier(until, outer.HeldUntil), around.FindAll(static each => each.IsTotal));
+            var total = around.FindAll(static each => each.IsTotal);
+            CheckWait(Rule.Reentry, claim, TimeMath.Earlier(until, outer.HeldUntil), total);
         }
 
         // Other waiters do not count, or the waiters of a free lock would excuse each other.
@@ -119,7 +126,8 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
             return;
         }
 
-        foreach (var obstacle in around.Except(counted).Concat(_outages.Of(claim.Caller, claim.AskedAt, until, isAcquire: true)).ToList())
+        var outages = _outages.Of(claim.Caller, claim.AskedAt, until, isAcquire: true);
+        foreach (var obstacle in around.Except(counted).Concat(outages).ToList())
         {
             counted.Add(obstacle);
             if (FindGap(claim.AskedAt, until, counted, patience) is not { } later)

@@ -39,6 +39,9 @@ internal enum Rule
     /// <summary>Validity is less than the TTL by 1% and 2 ms, and ends before the stored lease does.</summary>
     Validity = 300,
 
+    /// <summary>The <c>LostToken</c> of a running holder has fired when its validity has ended.</summary>
+    LossSignalled,
+
     /// <summary>No renewal succeeds that was sent after a revoke of its lease had reported success.</summary>
     RevokeNoticed,
 

@@ -72,7 +72,9 @@ internal sealed class FaultInjector(World world)
     }
 
     private SiloProcess? ChooseSilo(Random random) =>
-        random.Chance(0.7) && Cluster.Directory.Host is { Node.IsGone: false } host ? host : random.OneOf(Cluster.Running);
+        random.Chance(0.7) && Cluster.Directory.Host is { Node.IsGone: false } host
+            ? host
+            : random.OneOf(Cluster.Running);
 
     private void Inject(Switch kind, SiloProcess silo, Node? caller, TimeSpan duration, Random random)
     {
@@ -185,8 +187,9 @@ internal sealed class FaultInjector(World world)
     private void LoseData(Switch kind, TimeSpan downtime)
     {
         Record(kind, downtime);
-        world.Store.Redis.IsDown = true;
-        world.Simulator.After(downtime, kind == Switch.DataLoss ? world.Store.Redis.RestartEmpty : world.Store.Redis.FailOver);
+        var redis = world.Store.Redis;
+        redis.IsDown = true;
+        world.Simulator.After(downtime, kind == Switch.DataLoss ? redis.RestartEmpty : redis.FailOver);
     }
 
     /// <summary>A third-party client knows no grace period, so it stays away from a store that may lose data.</summary>

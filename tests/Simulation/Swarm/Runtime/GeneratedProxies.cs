@@ -15,17 +15,21 @@ internal static class GeneratedProxies
         [.. typeof(ILockGrain).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(GrainReference)))];
 
     private static readonly FrozenDictionary<Type, ConstructorInvoker> Constructors = Classes.ToFrozenDictionary(
-        static proxy => proxy.GetInterfaces().Single(static contract => contract.Assembly == typeof(ILockGrain).Assembly),
+        static proxy => proxy.GetInterfaces().Single(static each => each.Assembly == typeof(ILockGrain).Assembly),
         static proxy => ConstructorInvoker.Create(proxy.GetConstructors().Single()));
+
+    private static readonly FrozenDictionary<Type, GrainInterfaceType> Names = Constructors.Keys.ToFrozenDictionary(
+        static contract => contract,
+        static contract =>
+            contract.GetCustomAttribute<GrainInterfaceTypeAttribute>()?.GetGrainInterfaceType(null!, contract)
+            ?? new($"LockActors.{contract.Name}"));
 
     /// <summary>Creating Orleans' serializer takes longer than a run, so all processes share its copiers.</summary>
     private static readonly ServiceDescriptor[] Copiers = FindCopiers();
 
     public static void AddTo(IServiceCollection services) => Array.ForEach(Copiers, services.Add);
 
-    public static GrainInterfaceType NameOf(Type contract) =>
-        new(contract.GetCustomAttribute<GrainInterfaceTypeAttribute>()?.GetGrainInterfaceType(null!, contract).ToString()
-            ?? $"LockActors.{contract.Name}");
+    public static GrainInterfaceType NameOf(Type contract) => Names[contract];
 
     public static IEnumerable<Type> Contracts => Constructors.Keys;
 

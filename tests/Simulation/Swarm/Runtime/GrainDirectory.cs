@@ -36,7 +36,11 @@ internal sealed class GrainDirectory(World world)
     {
         while (true)
         {
-            _owner = _owner is { Status: not SiloStatus.Dead } ? _owner : world.Simulator.Random.OneOf(world.Cluster.Active);
+            if (_owner is null or { Status: SiloStatus.Dead })
+            {
+                _owner = world.Simulator.Random.OneOf(world.Cluster.Active);
+            }
+
             var asking = world.Network.AskAsync(from.Node, (_owner ?? from).Node, answer);
             if (await Task.WhenAny(asking, Task.Delay(RetryAfter, from.Node)) == asking)
             {

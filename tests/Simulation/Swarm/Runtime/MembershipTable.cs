@@ -38,8 +38,8 @@ internal sealed class MembershipTable(World world) : IMembershipTable
         }
     }
 
-    public Task<MembershipTableData> ReadAll() =>
-        Task.FromResult(new MembershipTableData([.. _rows.Values.Select(static row => Tuple.Create(row, ""))], new(0, "")));
+    public Task<MembershipTableData> ReadAll() => Task.FromResult(
+        new MembershipTableData([.. _rows.Values.Select(static row => Tuple.Create(row, ""))], new(0, "")));
 
     public Task<MembershipTableData> ReadRow(SiloAddress key) => ReadAll();
 

@@ -59,7 +59,8 @@ internal sealed class MessageCenter(SiloProcess silo)
         Send(message, (message.Target.Type == LockGrainTypes.LockType ? host : null) ?? Place(message));
     }
 
-    /// <summary>Chooses the silo of the placement hint, or else this one, or else any that has the grain class.</summary>
+    /// <summary>Chooses the silo of the placement hint, or else this one, or else any that has the grain
+    /// class.</summary>
     private SiloProcess? Place(Message message)
     {
         var hosts = silo.Membership.Active.Where(other => other.Classes.Contains(message.Target.Type)).ToList();

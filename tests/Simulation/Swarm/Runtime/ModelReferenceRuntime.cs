@@ -19,7 +19,8 @@ internal sealed class ModelReferenceRuntime(
         return (T?)call.Result;
     }
 
-    public async ValueTask InvokeMethodAsync(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
+    public async ValueTask InvokeMethodAsync(
+        GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
         await InvokeMethodAsync<object>(reference, request, options).ConfigureAwait(false);
 
     public void InvokeMethod(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>

@@ -4,8 +4,8 @@ using LockActors.Simulation.Stores;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>The store as one process sees it: a Redis with notifications and a grace period, or an application's own store
-/// with none of that.</summary>
+/// <summary>The store as one process sees it: a Redis with notifications and a grace period, or an application's own
+/// store with none of that.</summary>
 internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 {
     /// <summary>A store says why a call has failed, which turns a timeout of its waiters into an error.</summary>

@@ -16,7 +16,8 @@ internal sealed class StoreLink(World world, Node process) : IStoreLink
 
     private Simulator Simulator => world.Simulator;
 
-    private bool IsBroken => world.Store.Redis.IsDown || Simulator.Now < world.Store.CutUntil.GetValueOrDefault(process);
+    private bool IsBroken =>
+        world.Store.Redis.IsDown || Simulator.Now < world.Store.CutUntil.GetValueOrDefault(process);
 
     public Task<T> CallAsync<T>(Func<T> call)
     {
