@@ -86,7 +86,7 @@ internal sealed class Sweep(Seeds swarm)
     {
         var processes = Enumerable.Range(0, Environment.ProcessorCount)
             .Select(static _ => new SimulationProcess()).ToArray();
-        var report = new SweepReport();
+        var report = new SweepReport(Console.Out);
         var began = TimeProvider.System.GetTimestamp();
         try
         {
@@ -99,7 +99,7 @@ internal sealed class Sweep(Seeds swarm)
             var elapsed = TimeProvider.System.GetElapsedTime(began);
             await RunOnAllAsync(processes, report.FirstSeedsOfEachRule(ShrunkSeeds), async (process, seed) =>
                 report.AddSmallestRuns(seed, (await process.TryRunAsync($"shrink {seed}")).Report));
-            report.Print(Console.Out, elapsed);
+            report.Print(elapsed);
             return report.HasFindings ? 1 : 0;
         }
         finally

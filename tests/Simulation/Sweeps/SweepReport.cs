@@ -5,7 +5,8 @@ using LockActors.Simulation.Swarm;
 namespace LockActors.Simulation;
 
 /// <summary>Sums up what the processes of a <see cref="Sweep"/> have printed. It is thread-safe.</summary>
-internal sealed partial class SweepReport
+/// <param name="output">Gets each finding at once, and the totals at the end.</param>
+internal sealed partial class SweepReport(TextWriter output)
 {
     private const int ListedSeeds = 10;
 
@@ -16,12 +17,9 @@ internal sealed partial class SweepReport
         Excuse.All.ToDictionary(static each => each.Name, static _ => 0L);
     private readonly Dictionary<string, (int Runs, int Failed)> _totals = [];
 
-    /// <summary>What the other simulations have found, and the output of processes that have crashed.</summary>
-    private readonly List<string> _otherFindings = [];
+    public bool HasFindings { get; private set; }
 
-    public bool HasFindings => _seedsByRule.Count > 0 || _otherFindings.Count > 0;
-
-    [GeneratedRegex(@"^reproduce with seed=(\d+) \S+: promise \d+, (\w+), at ", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^reproduce with seed=(\d+) \S+: promise \d+, (\w+), at .*", RegexOptions.Multiline)]
     private static partial Regex FindingLine { get; }
 
     [GeneratedRegex(@"^excuse (\w+) (\d+)", RegexOptions.Multiline)]
@@ -30,25 +28,27 @@ internal sealed partial class SweepReport
     [GeneratedRegex(@"^(\d+) runs, (\d+) failed", RegexOptions.Multiline)]
     private static partial Regex TotalsLine { get; }
 
-    /// <param name="output">What the command has printed.</param>
-    public void Add(string simulation, string command, bool hasPassed, string output)
+    /// <param name="printed">What the command has printed.</param>
+    public void Add(string simulation, string command, bool hasPassed, string printed)
     {
         lock (_gate)
         {
-            var findings = FindingLine.Matches(output);
+            HasFindings |= !hasPassed;
+            var findings = FindingLine.Matches(printed);
             foreach (var finding in findings.Cast<Match>())
             {
+                output.WriteLine(finding.Value);
                 var rule = Enum.Parse<Rule>(finding.Groups[2].Value);
                 _seedsByRule.TryAdd(rule, []);
                 _seedsByRule[rule].Add(NumberOf(finding, 1));
             }
 
-            foreach (var excuse in ExcuseLine.Matches(output).Cast<Match>())
+            foreach (var excuse in ExcuseLine.Matches(printed).Cast<Match>())
             {
                 _excuses[excuse.Groups[1].Value] += NumberOf(excuse, 2);
             }
 
-            var totals = TotalsLine.Match(output);
+            var totals = TotalsLine.Match(printed);
             if (totals.Success)
             {
                 var (runs, failed) = _totals.GetValueOrDefault(simulation);
@@ -57,7 +57,8 @@ internal sealed partial class SweepReport
 
             if (!hasPassed && (findings.Count == 0 || !totals.Success))
             {
-                _otherFindings.Add($"{simulation}, {command}:\n{output.TrimEnd()}");
+                // Another simulation has a finding, or the process has crashed.
+                output.WriteLine($"{simulation}, {command}:\n{printed.TrimEnd()}");
             }
         }
     }
@@ -65,17 +66,18 @@ internal sealed partial class SweepReport
     public List<int> FirstSeedsOfEachRule(int count) =>
         [.. _seedsByRule.Values.SelectMany(seeds => seeds.Take(count)).Distinct()];
 
-    public void AddSmallestRuns(int seed, string output)
+    public void AddSmallestRuns(int seed, string printed)
     {
         lock (_gate)
         {
-            _smallestRuns[seed] = output.TrimEnd();
+            _smallestRuns[seed] = printed.TrimEnd();
         }
     }
 
-    public void Print(TextWriter output, TimeSpan elapsed)
+    public void Print(TimeSpan elapsed)
     {
-        _smallestRuns.Values.Concat(_otherFindings).ToList().ForEach(output.WriteLine);
+        output.WriteLine();
+        _smallestRuns.Values.ToList().ForEach(output.WriteLine);
         output.WriteLine("\nUses of each excuse:");
         foreach (var (name, uses) in _excuses.OrderByDescending(static each => each.Value))
         {

@@ -100,7 +100,10 @@ internal sealed class Checker
             return;
         }
 
-        if (!wasSignalled && claim.ValidUntil > claim.AnsweredAt && Now > claim.ValidUntil + (History.Lag / 10))
+        // The timer of a process that has just resumed may not have run yet.
+        var dueAt = Now - (History.Lag / 10);
+        if (!wasSignalled && claim.AnsweredAt < claim.ValidUntil && claim.ValidUntil < dueAt
+            && !_world.Faults.During(dueAt, Now).Exists(fault => fault.Victim == claim.Caller.Node))
         {
             _world.Report.Add(Rule.LossSignalled, $"the LostToken of {claim} has not fired at the end of its validity");
         }

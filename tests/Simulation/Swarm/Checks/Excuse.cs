@@ -55,6 +55,9 @@ internal sealed record Excuse(string Name, string Sentence, string Page = "refer
     public static readonly Excuse CachedLease =
         new(nameof(CachedLease), "Other clients wait for up to 5 s if the lease was idle");
 
+    public static readonly Excuse PausedService =
+        new(nameof(PausedService), "The granting service may then report it as expired, or show the lock as `paused`");
+
     public static readonly Excuse StoreUnavailable = new(
         nameof(StoreUnavailable), "Nothing is granted or renewed, so held locks expire", "start/PROMISES.md");
 

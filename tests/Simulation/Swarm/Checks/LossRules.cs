@@ -23,10 +23,12 @@ internal sealed class LossRules(World world, History history)
     {
         if (Now < claim.ValidUntil - History.Lag && claim.LostAt > claim.ReleasedAt && claim.Caller.IsRunning)
         {
-            // The release of a caller without a handle gives up after a few attempts. A repeated release of a saved
-            // lock cannot be told from that of another handle.
-            var mayBeRepeated = world.Faults.During(claim.ReleasedAt, Now) is not [];
-            var hasGivenUp = Now - claim.ReleasedAt > CleanupTimeout * 0.98 || !claim.Caller.HasHandles;
+            // A release waits for a silent silo until that is dead, or for a few attempts if its caller has no handle.
+            // A repeated release of a saved lock cannot be told from that of another handle.
+            var faults = world.Faults.During(claim.ReleasedAt, Now);
+            var mayBeRepeated = faults is not [];
+            var hasGivenUp = Now - claim.ReleasedAt > CleanupTimeout * 0.98 || !claim.Caller.HasHandles
+                || faults.Exists(static fault => fault.Kind == Switch.SiloKills);
             world.Report.AddUnlessExcused(
                 mayBeRepeated && hasGivenUp ? Excuse.UnansweredRelease
                 : mayBeRepeated && claim.Saved is not null ? Excuse.ReleaseOfSavedLock

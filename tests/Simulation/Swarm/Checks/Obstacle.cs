@@ -10,5 +10,10 @@ internal sealed record Obstacle(TimeSpan From, TimeSpan Until, Excuse? Excuse)
     /// <summary>Whether it keeps out every mode, and its own holder too.</summary>
     public bool IsTotal { get; init; }
 
+    /// <summary>Whether it was there during the call of another claim, and concerns that claim's lock service.
+    /// </summary>
+    public bool Concerns(Claim other) => Claim != other && Overlaps(other.AskedAt, other.AnsweredAt)
+        && (Excuse != Excuse.PausedService || Claim!.Caller.Service == other.Caller.Service);
+
     public bool Overlaps(TimeSpan from, TimeSpan until) => From <= until && from <= Until;
 }

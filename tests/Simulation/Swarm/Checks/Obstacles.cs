@@ -54,6 +54,12 @@ internal sealed class Obstacles(World world, History history)
             yield return For(claim, KeptUntil(claim) + BackgroundCall, Excuse.MinHold);
         }
 
+        if (claim.WasGranted && history.MayBeRevoked(claim, DoneAt(claim))
+            && history.Revokes.Exists(revoke => revoke.Caller.Service != claim.Caller.Service))
+        {
+            yield return For(claim, claim.ValidUntil + ExpirySlack, Excuse.PausedService) with { IsTotal = true };
+        }
+
         if (claim.State == ClaimState.Cancelled)
         {
             yield return For(claim, DoneAt(claim) + BackgroundCall, Excuse.Cancellation);

@@ -18,8 +18,7 @@ internal sealed class RefusalRules(World world, History history, Obstacles obsta
         var answered = history.Claims.Where(static claim => claim.Saved is null && claim.AnsweredAt < TimeMath.Never);
         foreach (var claim in answered)
         {
-            var around = _obstacles.FindAll(
-                each => each.Claim != claim && each.Overlaps(claim.AskedAt, claim.AnsweredAt));
+            var around = _obstacles.FindAll(each => each.Concerns(claim));
             if (claim.State == ClaimState.Refused)
             {
                 world.Report.Refusals++;

@@ -1,14 +1,9 @@
-using LockActors.Contracts;
-using LockActors.TestKit;
-
 namespace LockActors.Simulation.Swarm;
 
 /// <summary>The grain activations of one silo.</summary>
 internal sealed class Catalog(SiloProcess silo) : IGrainContextAccessor
 {
     public static readonly GrainType CallingGrainType = GrainType.Create("worker");
-
-    private static readonly GrainId Lock = GrainId.Create(LockGrainTypes.LockType, Some.Key.Value);
 
     private readonly Dictionary<GrainId, GrainActivation> _activations = [];
 
@@ -54,7 +49,7 @@ internal sealed class Catalog(SiloProcess silo) : IGrainContextAccessor
     public void Remove(GrainId id) => _activations.Remove(id);
 
     public void DeactivateLock(DeactivationReasonCode reason) =>
-        _activations.GetValueOrDefault(Lock)?.Deactivate(new(reason, ""));
+        _activations.GetValueOrDefault(GrainDirectory.Lock)?.Deactivate(new(reason, ""));
 
     public Task DeactivateAllAsync() => Task.WhenAll(_activations.Values.ToList().Select(static activation =>
     {

@@ -1,6 +1,5 @@
 using System.Globalization;
 using LockActors.Contracts;
-using LockActors.TestKit;
 using Orleans.Runtime.Messaging;
 
 namespace LockActors.Simulation.Swarm;
@@ -9,8 +8,6 @@ namespace LockActors.Simulation.Swarm;
 /// straight from the silo that answers.</summary>
 internal sealed class ClientProcess(World world, string name) : OrleansProcess(world, name)
 {
-    private static readonly GrainId Lock = GrainId.Create(LockGrainTypes.LockType, Some.Key.Value);
-
     private readonly Dictionary<GrainId, SiloProcess> _gateways = [];
 
     protected override void Transmit(Message message)
@@ -38,11 +35,11 @@ internal sealed class ClientProcess(World world, string name) : OrleansProcess(w
     /// each process, so no other id goes by its bucket, or a seed would not repeat its run.</summary>
     private static bool IsChosenBesideLock(GrainId id) => id.Type == LockGrainTypes.SiloStandbyType
         && int.TryParse(id.Key.ToString(), CultureInfo.InvariantCulture, out var number) && number < 1000
-        && (id.GetHashCode() - (long)Lock.GetHashCode()) % GatewayBuckets == 0;
+        && (id.GetHashCode() - (long)GrainDirectory.Lock.GetHashCode()) % GatewayBuckets == 0;
 
     private SiloProcess? GatewayOf(GrainId target)
     {
-        var id = IsChosenBesideLock(target) ? Lock : target;
+        var id = IsChosenBesideLock(target) ? GrainDirectory.Lock : target;
         if (_gateways.GetValueOrDefault(id) is not { Status: SiloStatus.Active } gateway)
         {
             return World.Simulator.Random.OneOf(World.Cluster.Active) is { } next ? _gateways[id] = next : null;

@@ -1,29 +1,37 @@
+using LockActors.Contracts;
+using LockActors.TestKit;
+
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>Knows the silo of the lock's grain. One silo owns that entry, and must answer each lookup.</summary>
+/// <summary>Knows the silo of the lock's grain. Each grain id belongs to the part of one silo, which must answer its
+/// lookups.</summary>
 internal sealed class GrainDirectory(World world)
 {
+    public static readonly GrainId Lock = GrainId.Create(LockGrainTypes.LockType, Some.Key.Value);
+
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
+    private readonly Dictionary<GrainId, SiloProcess?> _owners = [];
     private SiloProcess? _registered;
-    private SiloProcess? _owner;
 
-    /// <summary>The silo of the grain. One that is shutting down does not count.</summary>
+    /// <summary>The silo of the lock's grain. One that is shutting down does not count.</summary>
     public SiloProcess? Host => _registered is { Status: SiloStatus.Active } ? _registered : null;
 
-    public Task<SiloProcess?> LookUpAsync(SiloProcess from) => AskOwnerAsync(from, () => Host);
+    /// <returns>Null if the grain has no activation, or is of a type that registers none.</returns>
+    public Task<SiloProcess?> LookUpAsync(SiloProcess from, GrainId id) =>
+        AskOwnerAsync(from, id, () => id == Lock ? Host : null);
 
     /// <param name="previous">The silo from which the grain has migrated, if any.</param>
     /// <returns>The silo that has the grain now.</returns>
     public async Task<SiloProcess> RegisterAsync(SiloProcess silo, SiloProcess? previous) =>
-        (await AskOwnerAsync(silo, () => _registered = Host is null || Host == previous ? silo : Host))!;
+        (await AskOwnerAsync(silo, Lock, () => _registered = Host is null || Host == previous ? silo : Host))!;
 
     public void Unregister(SiloProcess silo) => _registered = _registered == silo ? null : _registered;
 
     /// <summary>The entry is lost with its owner, so Orleans deactivates the grain.</summary>
     public void OnDead(SiloProcess silo)
     {
-        if (silo == _owner && Host is { } host)
+        if (silo == _owners.GetValueOrDefault(Lock) && Host is { } host)
         {
             _registered = null;
             host.Node.After(
@@ -32,16 +40,16 @@ internal sealed class GrainDirectory(World world)
         }
     }
 
-    private async Task<SiloProcess?> AskOwnerAsync(SiloProcess from, Func<SiloProcess?> answer)
+    private async Task<SiloProcess?> AskOwnerAsync(SiloProcess from, GrainId id, Func<SiloProcess?> answer)
     {
         while (true)
         {
-            if (_owner is null or { Status: SiloStatus.Dead })
+            if (_owners.GetValueOrDefault(id) is null or { Status: SiloStatus.Dead })
             {
-                _owner = world.Simulator.Random.OneOf(world.Cluster.Active);
+                _owners[id] = world.Simulator.Random.OneOf(world.Cluster.Active);
             }
 
-            var asking = world.Network.AskAsync(from.Node, (_owner ?? from).Node, answer);
+            var asking = world.Network.AskAsync(from.Node, (_owners[id] ?? from).Node, answer);
             if (await Task.WhenAny(asking, Task.Delay(RetryAfter, from.Node)) == asking)
             {
                 return await asking;

@@ -55,8 +55,8 @@ internal sealed class MessageCenter(SiloProcess silo)
     /// </summary>
     private async Task LookUpAndSendAsync(Message message)
     {
-        var host = await World.Cluster.Directory.LookUpAsync(silo);
-        Send(message, (message.Target.Type == LockGrainTypes.LockType ? host : null) ?? Place(message));
+        var host = await World.Cluster.Directory.LookUpAsync(silo, message.Target);
+        Send(message, host ?? Place(message));
     }
 
     /// <summary>Chooses the silo of the placement hint, or else this one, or else any that has the grain
