@@ -16,6 +16,8 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("50000001-50000100")]
     [InlineData("50001180")]
     [InlineData("60000001-60000030")]
+    [InlineData("60382115")]
+    [InlineData("60382232")]
     [InlineData("60500025")]
     [InlineData("60500361")]
     [InlineData("60500497")]

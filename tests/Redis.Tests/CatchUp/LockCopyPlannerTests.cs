@@ -31,6 +31,23 @@ public sealed class LockCopyPlannerTests
         Assert.True(_planner.IsSettled);
     }
 
+    /// <summary>The ended lease has made the target refuse the write of the next one.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Lease_ThatWasGrantedWhileTheTargetHadAnEndedOne_IsCopied(bool isSeenBeforeRemoval)
+    {
+        var ended = X with { IsMarked = true };
+        _planner.Plan(ended, [X, Free]);
+        var removal = _planner.Plan(ended, isSeenBeforeRemoval ? [Y, Y] : [Free, Free])!;
+
+        _planner.OnWritten(removal, isDone: true);
+
+        Assert.True(removal.Wanted.IsFree);
+        Assert.False(_planner.IsSettled);
+        Assert.Equal(Y.Value, _planner.Plan(Free, [Y, Y])?.Wanted.Value);
+    }
+
     [Fact]
     public void Copy_OfALeaseWhoseCounterRoseOnOneSource_HasTheHigherCounter() =>
         Assert.Equal("9", _planner.Plan(Free, [X with { Fence = "7" }, X with { Fence = "9" }])?.Wanted.Fence);

@@ -84,7 +84,12 @@ internal sealed class LockCopyPlanner(string name, int majority, LockReading? ke
         _copied = HasCopy && write.Seen.Value != write.Wanted.Value ? write.Wanted.Value : _copied;
 
         // A new copy is read again, because its release may have reached the target before it did.
-        IsSettled = isDone && (write.Wanted.IsFree || write.Seen.Value == write.Wanted.Value);
+        IsSettled = HasCopy && write.Seen.Value == write.Wanted.Value;
+        if (isDone && write.Wanted.IsFree)
+        {
+            // The removed value has made the target refuse any later lease, so the lock is copied from the start.
+            _suspects = null;
+        }
     }
 
     /// <summary>Whether a source's value must keep other clients out. Another program's key that outlasts <c>MaxTtl</c>
