@@ -74,10 +74,10 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             request = request with { Standby = _silo.StandbyKind };
         }
 
-        if (request is { AlwaysConfirms: true, RoundTrip.Ticks: > 0 } && request.Hold < LockRequest.OverdueAfter
+        if (request.AlwaysConfirms && request.Hold < LockRequest.OverdueAfter && MayBeLastPoll(call, request)
             && Actor.Read(static machine => machine.AwaitsRestore))
         {
-            // A standby's first call finds the key unloaded. The wait of a slow caller may be over before it can poll.
+            // A standby's first call finds the key unloaded, and must not answer "queued" for a free lock.
             request = request with { Hold = LockRequest.OverdueAfter };
         }
 
@@ -199,6 +199,12 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             ? null
             : LockView.Of(found with { Member = GrainContext.Address.SiloAddress?.ToString() });
     }
+
+    /// <summary>Whether the wait of a request may be over before its caller can poll again: because its calls are slow,
+    /// or because a silent silo has used up that time.</summary>
+    private static bool MayBeLastPoll(AcquireCall call, LockRequest request) => request.RoundTrip > TimeSpan.Zero
+        || (call is { ResentAfter.Ticks: > 0, Wait.Ticks: > 0 }
+            && call.Wait - call.WaitedFor <= call.ResentAfter + LockRequest.OverdueAfter);
 
     /// <summary>Whether a call must be refused, because another silo may be granting the same locks. Holders can still
     /// release, and waiters leave.</summary>

@@ -1,59 +1,47 @@
-using System.Collections.Concurrent;
-using LockActors.Client.Orleans;
-using LockActors.Contracts;
 using LockActors.TestKit;
-using static LockActors.Grains.Tests.PausingCluster;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>The time that a call has lost at a silent silo does not make its caller slow.</summary>
-[Trait(TestLength.Name, TestLength.Medium)]
-public sealed class ResentAcquireTests
+/// <summary>An acquire that the router has sent again to a standby, which has yet to load the key.</summary>
+public sealed class ResentAcquireTests : IDisposable
 {
-    private const string Key = "k";
+    private static readonly TimeSpan Failover = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
+    private readonly TwoActivationsRig _rig = new();
+    private readonly TaskCompletionSource _load = new();
 
-    private readonly ConcurrentQueue<AcquireCall> _atStandby = new();
-    private readonly SimClock _clock = new();
-    private bool _hasSkipped;
-
-    [RedisFact]
-    public async Task Acquire_ThatTheRouterResends_DoesNotCountTheSilenceAsItsRoundTrip()
+    public ResentAcquireTests()
     {
-        await using var cluster = new PausingCluster { ClientFilter = SkipSilenceAsync };
-        await cluster.StartAsync(configure: silo => silo.AddIncomingGrainCallFilter(RecordAsync));
-        await cluster.TakeOnAsync(0, Key);
-        using var service = new OrleansLockService(cluster.Client, null, _clock);
-        using var cancellation = new CancellationTokenSource();
-        cluster.Pause();
-
-        var acquiring = service.AcquireAsync(Key, Request(), cancellation.Token).AsTask();
-        await Poll.UntilAsync(() => _atStandby.Any(static call => call.RoundTrip.Ticks > 0), "a poll", Patience);
-        await cancellation.CancelAsync();
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => acquiring);
-        Assert.Equal(Silence, _atStandby.First().ResentAfter);
-        Assert.All(_atStandby, static call => Assert.True(call.RoundTrip < LockRequest.OverdueAfter));
+        _rig.Store.LoadGate = _load.Task;
+        _rig.Pause();
+        _rig.InTransit = call =>
+        {
+            _rig.Clock.Advance(Failover);
+            return call with { ResentAfter = Failover };
+        };
     }
 
-    private Task SkipSilenceAsync(IOutgoingGrainCallContext call)
-    {
-        if (call.MethodName == nameof(ILockGrain.AcquireAsync) && !Interlocked.Exchange(ref _hasSkipped, true))
-        {
-            _clock.Advance(Silence);
-        }
+    public void Dispose() => _rig.Dispose();
 
-        return call.Invoke();
+    [Fact]
+    public async Task Acquire_WhoseWaitHasPassedInTheFailover_GetsAFreeLock()
+    {
+        var request = new LockRequest { Id = RequestId.New(), Wait = Failover };
+
+        var acquiring = _rig.Service.AcquireAsync(TwoActivationsRig.Key, request);
+        _load.SetResult();
+
+        Assert.Equal(LockOutcome.Granted, (await acquiring.Soon()).Outcome);
     }
 
-    private Task RecordAsync(IIncomingGrainCallContext call)
+    /// <summary>An open call would delay the other calls that the router has to repeat.</summary>
+    [Fact]
+    public async Task Acquire_ThatHasTimeToPoll_IsAnsweredBeforeTheLoad()
     {
-        if (call is { TargetContext: StandInContext, MethodName: nameof(ILockGrain.AcquireAsync) })
-        {
-            _atStandby.Enqueue((AcquireCall)call.Request.GetArgument(0)!);
-        }
+        var request = new LockRequest { Id = RequestId.New(), Wait = 3 * Failover, Hold = TimeSpan.Zero };
 
-        return call.Invoke();
+        var reply = await _rig.Service.AcquireAsync(TwoActivationsRig.Key, request).Soon();
+
+        Assert.Equal(LockOutcome.Queued, reply.Outcome);
     }
 }

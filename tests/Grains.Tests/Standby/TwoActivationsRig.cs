@@ -19,7 +19,6 @@ internal sealed class TwoActivationsRig : IDisposable
 {
     public const string Key = "k";
 
-    private readonly SharedLeaseStore _store;
     private readonly List<LockGrainServices> _silos = [];
     private readonly ConcurrentQueue<AcquireCall> _delayed = new();
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -28,7 +27,7 @@ internal sealed class TwoActivationsRig : IDisposable
 
     public TwoActivationsRig()
     {
-        _store = new(Clock);
+        Store = new(Clock);
         _grain = Activate(isStandby: false);
         var reference = DispatchProxy.Create<ILockGrain, DelegatingProxy>();
         ((DelegatingProxy)reference).Send = Send;
@@ -39,6 +38,8 @@ internal sealed class TwoActivationsRig : IDisposable
     }
 
     public SimClock Clock { get; } = new();
+
+    public SharedLeaseStore Store { get; }
 
     public OrleansLockService Service { get; }
 
@@ -105,7 +106,7 @@ internal sealed class TwoActivationsRig : IDisposable
         var context = Substitute.For<IGrainContext>();
         context.GrainId.Returns(GrainId.Create("lock", Key));
         _silos.Add(new(
-            Options.Create(new LockGrainOptions { Store = _store }),
+            Options.Create(new LockGrainOptions { Store = Store }),
             Options.Create(new ClusterOptions()),
             Substitute.For<IGrainRuntime>(),
             membership,

@@ -19,6 +19,9 @@ public sealed class SharedLeaseStore(TimeProvider time) : ILeaseStore
     /// <summary>How often it was asked what it knows of a key.</summary>
     public int Loads => Volatile.Read(ref _loads);
 
+    /// <summary>A load reads its key only when this task has completed. Default: at once.</summary>
+    public Task LoadGate { get; set; } = Task.CompletedTask;
+
     private int _loads;
 
     /// <summary>What it knows of a key.</summary>
@@ -40,12 +43,13 @@ public sealed class SharedLeaseStore(TimeProvider time) : ILeaseStore
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => Apply(key, effect);
 
     /// <inheritdoc/>
-    public ValueTask<StoredState> LoadAsync(LockKey key)
+    public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         Interlocked.Increment(ref _loads);
+        await LoadGate.ConfigureAwait(false);
         lock (this[key])
         {
-            return new(this[key].Load(time.Monotonic()));
+            return this[key].Load(time.Monotonic());
         }
     }
 
