@@ -149,13 +149,7 @@ public sealed class AccessRuleTests
     [Fact]
     public void Rules_AreTheDocumentedOnes()
     {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "LockActors.sln")))
-        {
-            folder = folder.Parent!;
-        }
-
-        var page = File.ReadAllText(Path.Combine(folder.FullName, "docs", "stores", "REDIS.md"));
+        var page = File.ReadAllText(Path.Combine(Folders.Checkout, "docs", "stores", "REDIS.md"));
 
         Assert.Contains($"\n{Documented}\n", page, StringComparison.Ordinal);
         Assert.Contains($"\n{DocumentedOfSentinel}\n", page, StringComparison.Ordinal);

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using LockActors.TestKit;
 using LockActors.Wire;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Routing;
@@ -24,7 +25,7 @@ public sealed partial class OpenApiTests
     public async Task Document_IsWhatWasApproved()
     {
         var document = (await ReadAsync()).ToJsonString(Indented) + "\n";
-        var path = Path.Combine(Root(), Approved);
+        var path = Path.Combine(Folders.Checkout, Approved);
         if (Environment.GetEnvironmentVariable(ApproveVariable) == "1")
         {
             await File.WriteAllTextAsync(path, document);
@@ -94,8 +95,8 @@ public sealed partial class OpenApiTests
     [Fact]
     public void Examples_OfTheDocuments_AreJson()
     {
-        var files = Directory.GetFiles(Path.Combine(Root(), "docs"), "*.md", SearchOption.AllDirectories)
-            .Append(Path.Combine(Root(), "README.md"));
+        var files = Directory.GetFiles(Path.Combine(Folders.Checkout, "docs"), "*.md", SearchOption.AllDirectories)
+            .Append(Path.Combine(Folders.Checkout, "README.md"));
         var examples = files.SelectMany(file => Example().Matches(File.ReadAllText(file)).Select(match =>
             (File: Path.GetFileName(file), Type: match.Groups[1].Value.Trim(), Text: match.Groups[2].Value))).ToList();
 
@@ -124,17 +125,6 @@ public sealed partial class OpenApiTests
 
     private static async Task<JsonNode> ReadAsync(RunningServer server) =>
         JsonNode.Parse(await server.Http.GetStringAsync("/openapi/v1.json"))!;
-
-    private static string Root()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "LockActors.sln")))
-        {
-            folder = folder.Parent!;
-        }
-
-        return folder.FullName;
-    }
 
     [GeneratedRegex("#/components/schemas/([A-Za-z]+)")]
     private static partial Regex Reference();

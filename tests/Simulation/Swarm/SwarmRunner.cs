@@ -90,7 +90,7 @@ internal static class SwarmRunner
     {
         foreach (var (rule, text) in report.Findings)
         {
-            Console.WriteLine($"{Seeds.Repeat(seed)}: promise {rule.Promise}, {text}");
+            Console.WriteLine(new FindingLine(seed, rule, text));
         }
     }
 }

@@ -1,15 +1,23 @@
-using System.Text.RegularExpressions;
 using LockActors.TestKit;
 using Xunit.Abstractions;
 
 namespace LockActors.Simulation.Swarm;
 
 /// <summary>Fixed seeds of the <see cref="World"/>. LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds.</summary>
-public sealed partial class SwarmTests(SimulationProcess process, ITestOutputHelper output)
-    : IClassFixture<SimulationProcess>
+public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper output) : IClassFixture<SimulationProcess>
 {
-    [GeneratedRegex(@"^reproduce with seed=(\d+) \S+: promise \d+, (\w+), ", RegexOptions.Multiline)]
-    private static partial Regex FindingLine { get; }
+    /// <summary>The faults of the engine that these seeds find, and that are not mended yet.</summary>
+    private static readonly (int Seed, Rule Rule)[] KnownFindings =
+    [
+        // A nested read waits behind a writer, or behind a lease that another activation has changed.
+        (29, Rule.ReleaseFrees),
+
+        // During a shutdown, the next activation lets a repeated request wait for that request's own lease.
+        (252, Rule.SameGrant),
+
+        // In a store without holder records, an activation ends the readers of a lease that another one has claimed.
+        (267, Rule.Durability), (314, Rule.Isolation), (395, Rule.Isolation), (515, Rule.ReleaseSucceeds),
+    ];
 
     [Theory]
     [InlineData("1-150")]
@@ -20,10 +28,60 @@ public sealed partial class SwarmTests(SimulationProcess process, ITestOutputHel
     [Trait(TestLength.Name, TestLength.Medium)]
     public Task Swarm_OfFurtherSeeds_HasOnlyItsKnownFindings(string usual) => RunAsync(Seeds.AskedForOr(usual));
 
+    [Fact]
+    public async Task Shrink_OfAFailingSeed_PrintsARunInWhichTheFindingNeedsEverySwitch()
+    {
+        var (seed, rule) = KnownFindings[0];
+
+        var (hasPassed, report) = await process.TryRunAsync($"shrink {seed}");
+
+        var smallest = report.Split('\n')[0]["smallest run: ".Length..].TrimEnd();
+        Assert.False(hasPassed);
+        Assert.True(SwarmSettings.Of(seed).TryWithOnly(smallest.Split(' ')[^1], out var settings, out _));
+        Assert.ProperSubset(SwarmSettings.Of(seed).Switches.ToHashSet(), settings.Switches.ToHashSet());
+        Assert.Contains((seed, rule), await FindingsOfAsync(smallest));
+        foreach (var part in settings.Switches)
+        {
+            Assert.DoesNotContain((seed, rule), await FindingsOfAsync($"{settings.Without(part)}"));
+        }
+    }
+
+    /// <summary>Faults that meet only by a rare chance would be found too late.</summary>
+    [Fact]
+    public void Seeds_OfTheSuite_HaveEveryPairOfSwitchesInEveryCombination()
+    {
+        var runs = Enumerable.Range(1, 600).Select(SwarmSettings.Of).ToList();
+        var switches = Enum.GetValues<Switch>();
+
+        var missing = from first in switches
+                      from second in switches
+                      where first < second && runs.DistinctBy(run => (run.Has(first), run.Has(second))).Count() < 4
+                      select (first, second);
+
+        Assert.Empty(missing);
+    }
+
+    [Fact]
+    public void Excuse_OfEveryKind_QuotesTheManual() => Assert.All(
+        Excuse.All,
+        static excuse => Assert.Contains(
+            excuse.Sentence, File.ReadAllText(Path.Combine(Folders.Checkout, "docs", excuse.Page))));
+
+    private async Task<List<(int Seed, Rule Rule)>> FindingsOfAsync(string arguments)
+    {
+        var (_, report) = await process.TryRunAsync(arguments);
+        return FindingLine.In(report).ConvertAll(static line => (line.Seed, line.Rule));
+    }
+
     private async Task RunAsync(Seeds seeds)
     {
         var (hasPassed, report) = await process.TryRunAsync($"{seeds}");
 
         output.WriteLine(report);
+        var known = KnownFindings.Where(each => each.Seed >= seeds.First && each.Seed <= seeds.Last).Order().ToList();
+        var found = FindingLine.In(report).Select(static line => (line.Seed, line.Rule));
+        Assert.True(known.SequenceEqual(found), $"The known findings are {string.Join(", ", known)}.\n{report}");
+        Assert.True(hasPassed || known.Count > 0, report);
+        Assert.True(seeds.Count == 1 || report.Contains($"\n{seeds.Count} runs, ", StringComparison.Ordinal), report);
     }
 }

@@ -19,9 +19,6 @@ internal sealed partial class SweepReport(TextWriter output)
 
     public bool HasFindings { get; private set; }
 
-    [GeneratedRegex(@"^reproduce with seed=(\d+) \S+: promise \d+, (\w+), at .*", RegexOptions.Multiline)]
-    private static partial Regex FindingLine { get; }
-
     [GeneratedRegex(@"^excuse (\w+) (\d+)", RegexOptions.Multiline)]
     private static partial Regex ExcuseLine { get; }
 
@@ -34,13 +31,12 @@ internal sealed partial class SweepReport(TextWriter output)
         lock (_gate)
         {
             HasFindings |= !hasPassed;
-            var findings = FindingLine.Matches(printed);
-            foreach (var finding in findings.Cast<Match>())
+            var findings = FindingLine.In(printed);
+            foreach (var finding in findings)
             {
-                output.WriteLine(finding.Value);
-                var rule = Enum.Parse<Rule>(finding.Groups[2].Value);
-                _seedsByRule.TryAdd(rule, []);
-                _seedsByRule[rule].Add(NumberOf(finding, 1));
+                output.WriteLine(finding);
+                _seedsByRule.TryAdd(finding.Rule, []);
+                _seedsByRule[finding.Rule].Add(finding.Seed);
             }
 
             foreach (var excuse in ExcuseLine.Matches(printed).Cast<Match>())

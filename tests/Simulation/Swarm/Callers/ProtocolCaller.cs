@@ -1,4 +1,3 @@
-using LockActors.Client;
 using LockActors.Contracts;
 
 namespace LockActors.Simulation.Swarm;

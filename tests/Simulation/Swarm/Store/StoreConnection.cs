@@ -52,9 +52,11 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => ExplainAsync(WriteAsync(key, effect));
 
-    public async ValueTask<StoredState> LoadAsync(LockKey key) =>
-        await _link.CallAsync(() => _world.Store.Redis.Load(_link.Node, key)).ConfigureAwait(false) is
-            { IsKnown: true } state ? state : StoredState.Unanswered(Cause);
+    public async ValueTask<StoredState> LoadAsync(LockKey key)
+    {
+        var state = await _link.CallAsync(() => _world.Store.Redis.Load(_link.Node, key)).ConfigureAwait(false);
+        return state.IsKnown ? state : StoredState.Unanswered(Cause);
+    }
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) =>
         _redis is null ? null : new ReleaseWatch(_world.Store.Redis, () => _link.Notify(onFreed));
