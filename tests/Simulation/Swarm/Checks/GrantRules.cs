@@ -7,7 +7,8 @@ internal sealed class GrantRules(World world, History history)
 {
     private TimeSpan Now => world.Simulator.Now;
 
-    /// <summary>A grant whose validity is over when it arrives promises nothing.</summary>
+    /// <summary>A grant whose validity is over when it arrives promises nothing. But a resume after a release must not
+    /// return a handle at all.</summary>
     public void Check(Claim grant)
     {
         if (grant.Held!.ValidFor > TimeSpan.Zero)
@@ -18,10 +19,11 @@ internal sealed class GrantRules(World world, History history)
                 CheckMinHolds(grant);
                 CheckToken(grant);
             }
-            else
-            {
-                CheckResumption(grant);
-            }
+        }
+
+        if (grant.Saved is not null)
+        {
+            CheckResumption(grant);
         }
     }
 
