@@ -2,7 +2,8 @@
 # Shows that each rule of the history checker can fire in a real run. A patch in tests/data/Mutants may have lines like
 # "Fires: RULE in RUN ARGUMENT". For each, this script applies the patch to a copy of HEAD, and looks for that finding.
 # RUN ARGUMENT is "Simulation SEEDS", "Conformance TEST_FILTER" or "Chaos SETUP". Each line takes one to three minutes.
-# Usage: eng/rules.sh [RULE...]    The rules are in tests/support/TestKit/Histories/Rule.cs; the default is all of them.
+# Usage: eng/rules.sh [RULE...]    The default is all rules.
+# The rules are in tests/support/TestKit/Histories/Rule.cs and tests/Simulation/Swarm/Checks/Rule.cs.
 # Exit codes: 0 every rule fired; 1 a rule did not fire, or a patch does not compile; 64 wrong arguments.
 set -euo pipefail
 # shellcheck source=build.sh
@@ -43,7 +44,7 @@ verdict() { # PATCH RULE RUN ARGUMENT
 }
 
 if [[ ${1:-} == --help || ${1:-} == -h ]]; then
-  sed -n '2,6s/^# //p' "${BASH_SOURCE[0]}"
+  sed -n '2,7s/^# //p' "${BASH_SOURCE[0]}"
   exit 0
 fi
 
