@@ -9,6 +9,9 @@ internal struct Permits()
     /// <summary>How many fencing tokens for future holders an extension reserves in such a store.</summary>
     public const int TokensAtOnce = 16;
 
+    /// <summary>How many fencing tokens an extension reserves where permits are admitted without a write.</summary>
+    public const int TokensFromMemory = 1000;
+
     /// <summary>The most waiters that one write serves, which bounds its size.</summary>
     private const int LargestBatch = 1000;
 

@@ -21,6 +21,12 @@ public class ConfirmTests
         rig.Acquire(2, wait: 60, hold: 0, confirm: true, mode: mode, limit: limit);
         rig.Advance(0.2);
         rig.Placed();
+        if (mode == LockMode.Semaphore)
+        {
+            // The write of the second permit's token.
+            rig.Placed();
+        }
+
         rig.Acquire(3, wait: 60, mode: mode, limit: limit);
 
         Assert.Empty(rig.Advance(2.5));
@@ -39,7 +45,8 @@ public class ConfirmTests
         var rig = Rig.OnStore();
         rig.Acquire(1, ttl: 120, mode: limit > 0 ? mode : LockMode.Shared, limit: limit);
         var other = rig.Placed().Only(AnswerKind.Granted);
-        rig.Acquire(2, ttl: 1, mode: mode, limit: limit).Only(AnswerKind.Granted);
+        var joined = rig.Acquire(2, ttl: 1, mode: mode, limit: limit);
+        (mode == LockMode.Semaphore ? rig.Placed() : joined).Only(AnswerKind.Granted);
         rig.Acquire(3, wait: 60, ttl: 1, mode: mode, limit: limit);
         rig.AdvanceWhileStored(0.9);
 

@@ -18,6 +18,34 @@ public class SemaphoreTests
         Assert.Equal(2, _rig.Snapshot().HolderCount);
     }
 
+    /// <summary>Another process knows only the counter, and its clock may be behind.</summary>
+    [Fact]
+    public void Permits_InAStoreThatRecordsNoHolders_GetOnlyTokensThatItsFencingCounterCovers()
+    {
+        var rig = Rig.OnStore();
+        var (counter, last, writes) = (0L, 0L, 0);
+        for (var request = 1; request <= 1500; request++)
+        {
+            rig.Advance(0.001);
+            var answers = rig.Take(request, limit: 2);
+            if (answers is [])
+            {
+                (counter, writes) = (Math.Max(counter, rig.Effect.Fence.Value), writes + 1);
+                answers = rig.Placed();
+            }
+
+            var permit = answers.Only(AnswerKind.Granted);
+            Assert.InRange(permit.Token.Value, last + 1, counter);
+            last = permit.Token.Value;
+            if (request > 1)
+            {
+                rig.Release(permit.Lease).Only(AnswerKind.Released);
+            }
+        }
+
+        Assert.InRange(writes, 2, 5);
+    }
+
     [Fact]
     public void Waiter_ForManyPermits_IsNotStarvedByOnesForFew()
     {

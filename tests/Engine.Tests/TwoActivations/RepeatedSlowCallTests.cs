@@ -56,6 +56,23 @@ public sealed class RepeatedSlowCallTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, TryAsRival());
     }
 
+    /// <summary>A final grant would have cost the caller only one call's time of its TTL.</summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Confirmation_OfASlowCaller_StartsItsValidityAnew(LockMode mode)
+    {
+        var request = Overdue(Request(1, mode)) with { RoundTrip = TimeSpan.FromSeconds(RoundTrip) };
+        var grant = Acquire(Grain, request);
+        Expire(Grain, RoundTrip);
+        var confirmedAt = Grain.Now;
+
+        var confirmed = Assert.Single(Key.Run(Grain, rig => rig.Confirm(grant.Lease)));
+
+        Assert.Equal((confirmedAt, request.Ttl), (confirmed.CountedFrom, confirmed.ValidFor));
+    }
+
     private (Rig At, Answer Grant) GrantTwice(
         LockMode mode, bool hasScope, bool isAtStandby, double roundTrip, double repeatsAfter = 1 + RoundTrip)
     {
