@@ -11,12 +11,14 @@ internal sealed class Episode(World world, int number)
     private static readonly TimeSpan MessageFaultsLast = TimeSpan.FromSeconds(10);
 
     private readonly Random _random = world.Settings.RandomOf($"episode {number}");
+    private readonly FaultWindow _window =
+        FaultWindow.Draw(world.Settings.RandomOf($"window {number}"), world.Simulator.Now);
 
     public async Task RunAsync()
     {
         world.MessageFaults.Until = world.Simulator.Now + MessageFaultsLast;
-        var flows = Enumerable.Range(0, _random.Next(2, 7)).Select(RunFlowAsync).ToList();
-        await Task.WhenAll([.. flows, world.FaultInjector.RunAsync(number), RevokeAsync()]);
+        var flows = Enumerable.Range(0, _random.Next(3, 8)).Select(RunFlowAsync).ToList();
+        await Task.WhenAll([.. flows, world.FaultInjector.RunAsync(number, _window), RevokeAsync()]);
         await world.DelayUntilAsync(() => world.Checker.SettlesAt);
 
         // A probe refreshes the memory of an activation, so some episodes leave that stale for the next one.
@@ -35,8 +37,11 @@ internal sealed class Episode(World world, int number)
     private async Task RunFlowAsync(int flow)
     {
         var random = world.Settings.RandomOf($"flow {number}.{flow}");
-        await world.DelayAsync(random.Between(0, flow == 0 ? 1 : random.Chance(0.7) ? 6 : 14));
-        await new Flow(world, random).RunAsync();
+        var start = flow == 0 ? world.Simulator.Now + random.Between(0, 1)
+            : random.Chance(0.6) ? _window.DrawMoment(random)
+            : world.Simulator.Now + random.Between(0, 14);
+        await world.DelayUntilAsync(() => start);
+        await new Flow(world, random, _window).RunAsync();
     }
 
     private async Task RevokeAsync()
@@ -44,7 +49,8 @@ internal sealed class Episode(World world, int number)
         var random = world.Settings.RandomOf($"revoke {number}");
         if (world.Settings.Has(Switch.Revokes) && random.Chance(0.7))
         {
-            await world.DelayAsync(random.Between(0, 12));
+            var moment = random.Chance(0.6) ? _window.DrawMoment(random) : world.Simulator.Now + random.Between(0, 12);
+            await world.DelayUntilAsync(() => moment);
             if (random.OneOf(world.Checker.Holders) is { } holder && world.Callers.Choose(random) is { } caller)
             {
                 await caller.RevokeAsync(random.Chance(0.7) ? holder.Token : null);

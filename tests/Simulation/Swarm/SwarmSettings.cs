@@ -8,7 +8,7 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
 {
     /// <summary>A seed draws one of these as the probability of each fault. Few faults at a time reach states that many
     /// would keep the lock from reaching.</summary>
-    private static readonly double[] FaultDensities = [0, 0.05, 0.1, 0.1, 0.2, 0.2, 0.2, 0.4];
+    private static readonly double[] FaultDensities = [0, 0.1, 0.1, 0.1, 0.2, 0.2, 0.2, 0.2, 0.3, 0.4];
 
     public static SwarmSettings Of(int seed)
     {
@@ -47,7 +47,9 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
     {
         Switch.SecondSilo or Switch.ThirdSilo => 0.7,
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo => 0.15,
-        Switch.SiloPauses or Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 2 * faults,
+        Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 0.5,
+        Switch.SiloPauses => 2.4 * faults,
+        Switch.DataLoss or Switch.StoreCuts or Switch.AnyActivation => 1.5 * faults,
         >= Switch.SiloPauses => faults,
         _ => 0.35,
     };

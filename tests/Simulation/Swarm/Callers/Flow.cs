@@ -4,7 +4,7 @@ namespace LockActors.Simulation.Swarm;
 
 /// <summary>One flow of work of an application: it takes the lock, uses the features that are on, and releases it.
 /// </summary>
-internal sealed class Flow(World world, Random random)
+internal sealed class Flow(World world, Random random, FaultWindow window)
 {
     /// <summary>The number of permits of the semaphore.</summary>
     private const int Limit = 3;
@@ -98,11 +98,18 @@ internal sealed class Flow(World world, Random random)
     }
 
     private Task WorkAsync() =>
-        world.DelayAsync(random.Between(0, random.Chance(0.5) ? 1 : random.Chance(0.7) ? 6 : 25));
+        DelayAsync(otherwise: random.Between(0, random.Chance(0.4) ? 1 : random.Chance(0.6) ? 6 : 25));
+
+    /// <summary>Waits until a moment around the fault half of the time, unless that has passed.</summary>
+    private Task DelayAsync(TimeSpan otherwise)
+    {
+        var untilFault = window.DrawMoment(random) - world.Simulator.Now;
+        return world.DelayAsync(random.Chance(0.5) && untilFault > TimeSpan.Zero ? untilFault : otherwise);
+    }
 
     private async Task ReenterAsync(Caller outer, AcquireOptions options)
     {
-        await world.DelayAsync(random.Between(0, 5));
+        await DelayAsync(otherwise: random.Between(0, 5));
         var caller = Uses(Switch.SharedScopes, 0.7) ? world.Callers.ChooseBeside(outer, random) : outer;
         if (await caller.TryAcquireAsync(options with { Wait = DrawWait() }, DrawCancellation()) is { } held)
         {

@@ -145,6 +145,7 @@ internal sealed class Checker
     {
         Read(claim);
         claim.State = ClaimState.Detaching;
+        claim.DetachAskedAt = Now;
     }
 
     public void OnDetached(Claim claim, bool isDetached)

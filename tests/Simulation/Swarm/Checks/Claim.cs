@@ -46,6 +46,9 @@ internal sealed class Claim(Caller caller, AcquireOptions options, TimeSpan aske
     /// <summary>When its holder was told that the lock is lost.</summary>
     public TimeSpan LostAt { get; set; } = TimeMath.Never;
 
+    /// <summary>From then on, a loss shows only when the detach has failed.</summary>
+    public TimeSpan DetachAskedAt { get; set; } = TimeMath.Never;
+
     /// <summary>When its holder began to release it.</summary>
     public TimeSpan ReleasedAt { get; set; } = TimeMath.Never;
 

@@ -70,7 +70,7 @@ internal sealed class LossRules(World world, History history)
     /// <summary>A holder renews when a third of its TTL is over.</summary>
     private Excuse? ExcuseOfExpiry(Claim claim)
     {
-        var from = Now - claim.Ttl;
+        var from = Engine.TimeMath.Earlier(Now, claim.DetachAskedAt) - claim.Ttl;
         return _outages.Of(claim.Caller, from, Now, isAcquire: false).FirstOrDefault()?.Excuse
             ?? (claim.Options.Ttl * 2 / 3 < Outages.FailoverTime && world.Faults.During(from, Now) is not []
                 ? Excuse.SlowFailover

@@ -3,7 +3,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>Injects the faults that strike once: one in each episode, or two that coincide or follow each other.
+/// <summary>Injects the faults that strike once: one in each episode, and two that coincide with it or follow it.
 /// </summary>
 internal sealed class FaultInjector(World world)
 {
@@ -13,24 +13,23 @@ internal sealed class FaultInjector(World world)
 
     private TimeSpan Now => world.Simulator.Now;
 
-    public async Task RunAsync(int episode)
+    public async Task RunAsync(int episode, FaultWindow window)
     {
         var random = world.Settings.RandomOf($"faults {episode}");
-        await world.DelayAsync(random.Between(0, 5));
-        var duration = Inject($"first fault {episode}");
-        var (coincides, follows) = (random.Chance(0.7), random.Chance(0.7));
+        await world.DelayUntilAsync(() => window.Start);
+        var first = Inject($"first fault {episode}", window.Duration, besides: null);
         await Task.WhenAll(
-            coincides && world.Settings.Has(Switch.CoincidingFaults)
-                ? InjectAfterAsync(random.Chance(0.5) ? TimeSpan.Zero : duration * random.NextDouble(), "coinciding")
-                : Task.CompletedTask,
-            follows && world.Settings.Has(Switch.FaultsAfterRecovery)
-                ? InjectAfterAsync(duration + random.Between(0, 1.5), "following")
-                : Task.CompletedTask);
+            InjectAsync(Switch.CoincidingFaults, window.Duration * (random.Chance(0.5) ? 0 : random.NextDouble())),
+            InjectAsync(Switch.FaultsAfterRecovery, window.Duration + random.Between(-0.3, 1.5)));
 
-        async Task InjectAfterAsync(TimeSpan delay, string name)
+        async Task InjectAsync(Switch occasion, TimeSpan delay)
         {
-            await world.DelayAsync(delay);
-            Inject($"{name} fault {episode}");
+            var duration = FaultWindow.DrawDuration(random);
+            if (random.Chance(0.8) && world.Settings.Has(occasion))
+            {
+                await world.DelayAsync(delay);
+                Inject($"{occasion} {episode}", duration, besides: first);
+            }
         }
     }
 
@@ -50,25 +49,33 @@ internal sealed class FaultInjector(World world)
         next?.Pause();
     }
 
-    /// <returns>How long the fault lasts.</returns>
-    private TimeSpan Inject(string purpose)
+    /// <param name="purpose">Selects the random numbers.</param>
+    /// <param name="duration">How long the fault lasts.</param>
+    /// <param name="besides">An earlier fault. Half of the time, this one strikes the store if that one has not, and
+    /// the other way round.</param>
+    /// <returns>The kind of the fault, or null if none is turned on.</returns>
+    private Switch? Inject(string purpose, TimeSpan duration, Switch? besides)
     {
+        var crosses = besides is not null && world.Settings.RandomOf(purpose).Chance(0.5);
+
         // Each kind has a fixed rank, so the choice stays if another kind is turned off.
         var kinds = world.Settings.Switches.Where(static each => each is >= Switch.SiloPauses and < Switch.LateMessages)
             .Select(kind => (Kind: kind, Random: world.Settings.RandomOf($"{purpose} {kind}"))).ToList();
         if (kinds is [])
         {
-            return TimeSpan.Zero;
+            return null;
         }
 
-        var (kind, random) = kinds.MaxBy(static each => each.Random.Next());
-        var duration = random.Chance(0.7) ? random.Between(0.5, 7) : random.Between(7, 25);
+        var (kind, random) = kinds.MaxBy(
+            each => (crosses && StrikesStore(each.Kind) != StrikesStore(besides), each.Random.Next()));
         if (ChooseSilo(random) is { } silo)
         {
             Inject(kind, silo, random.OneOf(world.Callers.Running)?.Node, duration, random);
         }
 
-        return duration;
+        return kind;
+
+        static bool StrikesStore(Switch? kind) => kind is Switch.StoreStalls or Switch.DataLoss or Switch.Failovers;
     }
 
     private SiloProcess? ChooseSilo(Random random) =>
