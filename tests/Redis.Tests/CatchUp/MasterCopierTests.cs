@@ -11,6 +11,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
 {
     private const string Key = "lock:k";
     private const string Fence = "{lock:k}:fence";
+    private const string Kept = "{lock:k}:kept";
     private const string Short = "PX 300000";
     private const string Long = "PX 480000";
 
@@ -143,6 +144,35 @@ public sealed class MasterCopierTests : IAsyncLifetime
         await CopyAsync();
 
         Assert.Equal(foreign, await Target.GetAsync(Key));
+    }
+
+    [RedisFact]
+    public async Task Copy_WhereTheRecordOfAnEarlierLeaseWasSetAside_ReplacesIt()
+    {
+        await StartAsync();
+        await KeepAsync(Y, Long);
+        await SetAsync(0, $"{Kept} 500|500|{X}|{X}||holder {Long}");
+        await SetAsync(1, $"{Fence} 2000|2000|{X}|{X}||holder {Long}");
+
+        await CopyAsync();
+
+        Assert.Equal($"1000|1000|{Y}|{Y}||holder", await Target.GetAsync(Kept));
+    }
+
+    [RedisTheory]
+    [InlineData("SET", "GET")]
+    [InlineData("RPUSH", "LPOP")]
+    public async Task Copy_WhereAnotherProgramHasTheKeyOfTheReplacedRecord_LeavesIt(string write, string read)
+    {
+        await StartAsync();
+        await KeepAsync(Y, Long);
+        await SetAsync(1, $"{Fence} 2000|2000|{X}|{X}||holder {Long}");
+        await Target.AskAsync($"{write} {Kept} data");
+
+        await CopyAsync();
+
+        Assert.Equal("-1", await Target.AskAsync($"PTTL {Kept}"));
+        Assert.Equal("data", await Target.AskAsync($"{read} {Kept}"));
     }
 
     [RedisFact]

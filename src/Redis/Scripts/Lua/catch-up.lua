@@ -109,13 +109,20 @@ local function raise(key, text, ttl)
   return own
 end
 
+-- Stores a replaced fence record, unless another program has a key of that name.
+local function set_aside(lock, record)
+  local own = redis.pcall('GET', kept_key(lock))
+  if own and not (type(own) == 'string' and string.find(own, RECORD_LEASE)) then return end
+  redis.pcall('SET', kept_key(lock), record, 'PX', max_ttl)
+end
+
 -- KEYS: fencing counters and high-water marks. ARGV: the value and the TTL of each.
 -- Only its record tells a lease from another program's value, so that is set aside for a later copy.
 if verb == 'raise counters' then
   for i = 1, #KEYS - 5 do
     local replaced = raise(KEYS[5 + i], ARGV[5 + 2 * i], ARGV[6 + 2 * i]) or ''
     local lock = replaced ~= '' and string.match(KEYS[5 + i], '^{(.*)}:fence$')
-    if lock and describes(replaced, (read(lock))) then redis.pcall('SET', kept_key(lock), replaced, 'PX', max_ttl) end
+    if lock and describes(replaced, (read(lock))) then set_aside(lock, replaced) end
   end
   return true
 end
