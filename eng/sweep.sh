@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs seeds of all simulations on all cores, and prints the findings by promise, with the smallest run of each rule.
+# Runs seeds of the simulations on all cores, and prints the findings by promise, with the smallest run of each rule.
 # Usage: eng/sweep.sh [--from SEED] [--count N]    By default, it runs 10,000 seeds, from one that the commit selects.
+#   N seeds of the swarm (at least 2, within 1 to 30,000,000), and a hundredth as many of each other simulation.
 # Exit codes: 0 no seed has a finding; 1 a seed has one, or the build has failed; 64 wrong arguments.
 set -euo pipefail
 # shellcheck source=build.sh
@@ -22,7 +23,7 @@ from=
 count=10000
 while (($# > 0)); do
   case $1 in
-    --help | -h) sed -n '2,4s/^# //p' "${BASH_SOURCE[0]}" && exit 0 ;;
+    --help | -h) sed -n '2,5s/^# //p' "${BASH_SOURCE[0]}" && exit 0 ;;
     --from | --count) [[ ${2:-} =~ ^[0-9]+$ ]] || refuse "$1 is '${2:-}'; it takes a whole number." ;;&
     --from) from=$2 ;;
     --count) count=$2 ;;

@@ -16,13 +16,15 @@ internal static class Program
 
     private const int UsageError = 64;
 
-    private const string Usage = """
+    private static string Usage => $"""
         Usage: SEED | FROM-TO                  Runs seeds. One seed alone prints its events.
                SEED --only SWITCH,...          Runs a seed of the swarm with other switches, or with "none".
                shrink SEED                     Finds the fewest switches with which a seed of the swarm fails.
-               sweep FROM COUNT                Runs all simulations on all cores.
+               sweep FROM COUNT                Runs the swarm, and a few seeds of the others, on all cores.
                jobs FROM-TO
                slow SCENARIO ROUTE FROM-TO
+        SCENARIO is one of {string.Join(", ", Enum.GetNames<SlowCallScenario>())}.
+        ROUTE is one of {string.Join(", ", Enum.GetNames<SlowCallRoute>())}.
         """;
 
     /// <summary>The main thread waits, because the pool's only thread must not block on the input.</summary>
@@ -51,7 +53,8 @@ internal static class Program
     {
         ["jobs", var seeds] => Run(seeds, JobRunner.RunAsync),
         ["slow", var name, var way, var seeds]
-            when Enum.TryParse(name, out SlowCallScenario scenario) && Enum.TryParse(way, out SlowCallRoute route) =>
+            when Enum.TryParse(name, out SlowCallScenario scenario) && Enum.IsDefined(scenario)
+            && Enum.TryParse(way, out SlowCallRoute route) && Enum.IsDefined(route) =>
             Run(seeds, range => SlowCallSimulation.RunAsync(scenario, route, range)),
         ["shrink", var seed] => RunSwarm(seed, SwarmRunner.ShrinkAsync),
         [var seed, "--only", var names] => RunSwarm(seed, settings =>
@@ -62,8 +65,15 @@ internal static class Program
             SimulationKind.WhyUndefined(range) is { } why
                 ? Task.FromResult(Refuse(why))
                 : SimulationKind.Find(range.First)!.RunAsync(range)),
+        ["--help" or "-h"] => PrintUsage(),
         _ => Refuse(Usage),
     };
+
+    private static int PrintUsage()
+    {
+        Console.WriteLine(Usage);
+        return 0;
+    }
 
     private static int RunSwarm(string seed, Func<SwarmSettings, Task<int>> run) => Run(seed, seeds =>
         seeds.Count == 1 && SimulationKind.Find(seeds.First) == SimulationKind.Swarm

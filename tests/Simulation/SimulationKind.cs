@@ -36,7 +36,7 @@ internal sealed record SimulationKind(string Name, Seeds Seeds, Func<Seeds, Task
     public static string? WhyUndefined(Seeds seeds) => Find(seeds.First) switch
     {
         null => $"Seed {seeds.First} belongs to no simulation. The ranges are "
-            + $"{string.Join(", ", All.Select(static kind => kind.Seeds))}.",
+            + $"{string.Join(", ", All.Select(static kind => $"{kind.Name} {kind.Seeds}"))}.",
         { Seeds.Last: var last } when seeds.Last > last =>
             $"Seeds {last} and {last + 1} belong to different simulations. Run them separately.",
         _ => null,

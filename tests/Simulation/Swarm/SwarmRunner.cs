@@ -44,9 +44,9 @@ internal static class SwarmRunner
     {
         var world = new World(settings, hasTrail: true);
         var report = await world.RunAsync();
-        Console.WriteLine($"{world.Trail}\n{settings}");
+        Console.WriteLine(world.Trail);
         PrintFindings(settings.Seed, report);
-        return report.Findings.Count == 0 ? 0 : 1;
+        return Conclude(settings, report);
     }
 
     /// <summary>Prints the smallest run for each finding of a seed.</summary>
@@ -65,6 +65,14 @@ internal static class SwarmRunner
             Console.WriteLine($"smallest run: {smallest.Settings}\n  {smallest.Finding}");
         }
 
+        return report.Findings.Count == 0 ? Conclude(settings, report) : 1;
+    }
+
+    /// <summary>Names the switches, because the seed alone repeats only a run with its own.</summary>
+    /// <returns>The exit code.</returns>
+    private static int Conclude(SwarmSettings settings, RunReport report)
+    {
+        Console.WriteLine($"{report.Findings.Count} finding(s) in the run {settings}");
         return report.Findings.Count == 0 ? 0 : 1;
     }
 

@@ -9,14 +9,14 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     /// <summary>The faults of the engine that these seeds find, and that are not mended yet.</summary>
     private static readonly (int Seed, Rule Rule)[] KnownFindings =
     [
-        // A nested read waits behind a writer, or behind a lease that another activation has changed.
-        (29, Rule.ReleaseFrees),
+        // A write that has timed out takes effect late, and its lease stays although no caller has received it.
+        (69, Rule.NoOrphanedLease), (333, Rule.NoOrphanedLease),
 
-        // During a shutdown, the next activation lets a repeated request wait for that request's own lease.
-        (252, Rule.SameGrant),
+        // In a store without holder records, an activation ends the holders of a lease that another one has claimed.
+        (314, Rule.Isolation), (395, Rule.Isolation), (515, Rule.Isolation),
 
-        // In a store without holder records, an activation ends the readers of a lease that another one has claimed.
-        (267, Rule.Durability), (314, Rule.Isolation), (395, Rule.Isolation), (515, Rule.ReleaseSucceeds),
+        // In such a store, a standby lets a request wait for the permit that the paused grain has written for it.
+        (541, Rule.NoOrphanedLease),
     ];
 
     [Theory]
