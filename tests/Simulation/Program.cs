@@ -20,7 +20,7 @@ internal static class Program
         Usage: SEED | FROM-TO                  Runs seeds. One seed alone prints its events.
                SEED --only SWITCH,...          Runs a seed of the swarm with other switches, or with "none".
                shrink SEED                     Finds the fewest switches with which a seed of the swarm fails.
-               sweep FROM COUNT                Runs the swarm, and a few seeds of the others, on all cores.
+               sweep FROM COUNT                Runs the swarm, and a few seeds of each other simulation.
                jobs FROM-TO
                slow SCENARIO ROUTE FROM-TO
         SCENARIO is one of {string.Join(", ", Enum.GetNames<SlowCallScenario>())}.
