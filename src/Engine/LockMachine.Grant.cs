@@ -471,7 +471,8 @@ public sealed partial class LockMachine
     private void GrantHeld(in RenewalRequest asked, Holder holder, bool mayBeOutdated)
     {
         var isFirstReentry = holder.Count > 1 && !_lease.IsReentered;
-        if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && MayChangeElsewhere))
+        var mayBeRevoked = ConsultsStore && Now >= UncheckedJoinsUntil;
+        if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && (MayChangeElsewhere || mayBeRevoked)))
         {
             _renewals.Add(asked);
         }

@@ -1,7 +1,9 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
-/// <summary>A new holder joins a shared lease without a store call only shortly after the store has confirmed that
-/// lease, because another process may have revoked it since.</summary>
+/// <summary>A new holder joins a shared lease, or a scope re-enters its own, without a store call only shortly after
+/// the store has confirmed that lease, because another process may have revoked it since.</summary>
 public sealed class UncheckedJoinTests
 {
     public static TheoryData<LockMode, bool> Cases => new()
@@ -64,6 +66,49 @@ public sealed class UncheckedJoinTests
 
         Assert.Equal(joins, answers is [{ Kind: AnswerKind.Granted }]);
         Assert.Equal(joins ? StoreVerb.None : StoreVerb.Extend, rig.Effect.Verb);
+    }
+
+    [Theory]
+    [InlineData(true, 0.049, true)]
+    [InlineData(true, 0.05, false)]
+    [InlineData(false, 0.499, true)]
+    [InlineData(false, 0.5, false)]
+    public void Scope_InThisProcess_ReentersWithoutAStoreCallOnlyBriefly(bool sharesReaders, double after, bool enters)
+    {
+        var rig = HoldTwiceFor(after, sharesReaders);
+
+        var answers = Reenter(rig, 3);
+
+        Assert.Equal(enters, answers is [{ Kind: AnswerKind.Granted }]);
+        Assert.Equal(enters ? StoreVerb.None : StoreVerb.Extend, rig.Effect.Verb);
+    }
+
+    [Fact]
+    public void Scope_WhoseLeaseAnotherProcessHasRevoked_DoesNotGetItsOldTokenAgain()
+    {
+        var rig = HoldTwiceFor(seconds: 1, sharesReaders: true);
+
+        Assert.Empty(Reenter(rig, 3));
+        rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 20);
+
+        Assert.Equal(EndReason.Lost, rig.Load(Rig.Foreign).To(3, AnswerKind.Ended).Reason);
+    }
+
+    private static Answer[] Reenter(Rig rig, int request) => rig.Acquire(
+        new LockRequest { Id = Some.Request(request), ReentrancyScope = Some.Scope("a"), IsInProcess = true });
+
+    /// <summary>The first re-entry is always written.</summary>
+    private static Rig HoldTwiceFor(double seconds, bool sharesReaders)
+    {
+        var rig = Rig.OnStore(sharesReaders);
+        foreach (var request in new[] { 1, 2 })
+        {
+            Reenter(rig, request);
+            rig.Placed().To(request, AnswerKind.Granted);
+        }
+
+        rig.Advance(seconds);
+        return rig;
     }
 
     private static Answer[] Acquire(Rig rig, int request, LockMode mode) =>
