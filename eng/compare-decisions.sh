@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the same random histories through the engine of a commit and that of this tree, and compares every decision.
 # Usage: eng/compare-decisions.sh COMMIT [HISTORIES]
-# The engine of COMMIT must have the internal members that tests/support/Decisions uses.
+# COMMIT must be later than release 0.10, so that it has the internal members that tests/support/Decisions uses.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -20,13 +20,6 @@ git -C "$root" archive "$commit" | tar -x -C "$earlier"
 cp -r "$root/tests/support/Decisions" "$earlier/tests/support"
 cp "$root/tests/support/TestKit/Some.cs" "$earlier/tests/support/TestKit"
 cp "$root/tests/support/TestKit/Stores/SimLeaseStore.cs" "$earlier/tests/support/TestKit/Stores"
-# An engine without holder journals needs the store model of release 0.6.
-[[ -d $earlier/src/Engine/Journal ]] ||
-  git -C "$root" show 45953fe1:tests/TestKit/SimLeaseStore.cs >"$earlier/tests/support/TestKit/Stores/SimLeaseStore.cs"
-echo '[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("LockActors.Decisions")]' \
-  >"$earlier/src/Engine/Decisions.cs"
-# Release 0.5 has another name for one of those members.
-sed -i 's/\bWantedOutside\b/WantedElsewhere/' "$earlier"/src/{Engine,Actors}/*.cs
 for tree in "$root" "$earlier"; do
   dotnet_build "$tree/tests/support/Decisions" -p:RunAnalyzers=false -v quiet >"$log" ||
     { cat "$log" && exit 1; }

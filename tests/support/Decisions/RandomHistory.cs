@@ -4,7 +4,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Decisions;
 
-/// <summary>Gives a machine random commands, and writes down everything that it decides.</summary>
+/// <summary>Gives the machines of one key random commands, and writes down everything that they decide. Half of the
+/// histories have two machines on one store, like a grain and its standby.</summary>
 internal sealed class RandomHistory
 {
     private const int Themes = 6;
@@ -28,6 +29,9 @@ internal sealed class RandomHistory
     private StoreEffect _effect;
     private TimeSpan _now = TimeSpan.FromSeconds(1000);
     private TimeSpan _deadline = Decision.NoDeadline;
+
+    /// <summary>The machine that is paused, with its store call in flight and its deadline.</summary>
+    private (LockMachine Machine, StoreEffect Effect, TimeSpan Deadline)? _paused;
     private long _call;
     private int _leases;
 
@@ -37,7 +41,9 @@ internal sealed class RandomHistory
         _random = new(seed);
         _store = new(_random);
         _requests = new(_random, Theme);
-        _machine = NewMachine(isDurable: !UsesRestore && seed % 17 > 3);
+        var isDurable = !UsesRestore && seed % 17 > 3;
+        _machine = NewMachine(isDurable);
+        _paused = isDurable && seed % 29 < 22 ? (NewMachine(isDurable), default, Decision.NoDeadline) : null;
     }
 
     private int Theme => _seed % Themes;
@@ -45,6 +51,8 @@ internal sealed class RandomHistory
     /// <summary>Whether the history uses the load protocol of the first release, whose decisions must not change
     /// either.</summary>
     private bool UsesRestore => _seed % 13 < 2;
+
+    private bool IsOfSilo => _seed % 31 < 26;
 
     private Moment Moment => new(_now, _now.Ticks / TimeSpan.TicksPerMicrosecond);
 
@@ -66,17 +74,26 @@ internal sealed class RandomHistory
         SharesReaders = _seed % 11 < 5,
         Address = _seed % 23 < 12 ? 1 : null,
         AsksToLoad = !UsesRestore,
+        RecordsHolders = isDurable && !UsesRestore && IsOfSilo && _seed % 37 < 25,
+        LeavesRecoveredLeases = !UsesRestore && !IsOfSilo,
     };
 
     private void Step()
     {
-        switch (_random.Next(Theme == 5 ? 26 : 25))
+        switch (_random.Next(_paused is null ? 0 : -6, Theme == 5 ? 26 : 25))
         {
+            case < -3:
+                SwitchMachines();
+                break;
+            case < 0:
+                StepOfStandby();
+                break;
             case < 7:
                 Ask(_requests.Next());
                 break;
             case 7 when _asked.Count > 0:
-                Ask(_asked[^(1 + _random.Next(Math.Min(6, _asked.Count)))]);
+                var repeated = _asked[^(1 + _random.Next(Math.Min(6, _asked.Count)))];
+                Ask(repeated with { IsOverdue = repeated.AlwaysConfirms && _random.Next(2) == 0 });
                 break;
             case < 10 when Pick(out var held):
                 Say($"confirm {Number(held.Lease)}");
@@ -128,7 +145,51 @@ internal sealed class RandomHistory
         var snapshot = _machine.Snapshot(Some.Key, _now, withWaiters: true);
         Say($"  {snapshot.State} {snapshot.HolderCount} {snapshot.WaiterCount} {snapshot.LongestWait} {_machine.Fence} "
             + $"{string.Join(';', snapshot.Holders)} {string.Join(';', snapshot.Waiters)} {_machine.Ages(_now)} "
-            + $"{_machine.WaitsForOutside} {_machine.ForgetsAt(TimeSpan.FromSeconds(30))}");
+            + $"{_machine.WaitsForOutside} {_machine.ForgetsAt(TimeSpan.FromSeconds(30))} {snapshot.IsHeldElsewhere} "
+            + $"{_machine.OwesStore} {_machine.HasPendingGrant} {_machine.IsGranting} {_machine.ExtensionInFlight} "
+            + $"{_machine.MayHaveLostLease} {_machine.Restores(default, _now)} {_machine.IsWorthAsking}");
+    }
+
+    private void SwitchMachines()
+    {
+        Say("switch");
+        var running = (_machine, _effect, _deadline);
+        (_machine, _effect, _deadline) = _paused!.Value;
+        _paused = running;
+    }
+
+    /// <summary>The calls and faults that matter only where two activations serve a key.</summary>
+    private void StepOfStandby()
+    {
+        if (!Pick(out var held))
+        {
+            return;
+        }
+
+        var step = _random.Next(8);
+        Say($"standby step {step} {Number(held.Lease)}");
+        switch (step)
+        {
+            case < 3:
+                Follow(_machine.Confirm(Call(), held.Lease, new(step == 0 ? default : held.Request), Moment));
+                break;
+            case 3:
+                Follow(_machine.LetExpire(Call(), held.Lease, held.Request, Moment));
+                break;
+            case 4:
+                Follow(_machine.Resume(Call(), held.Lease, TimeSpan.FromSeconds(8), default, Moment));
+                break;
+            case 5:
+                _store.KeepReplica();
+                break;
+            case 6:
+                _store.FailOver();
+                Follow(_machine.Reclaim(Moment));
+                break;
+            default:
+                Follow(_machine.Revoke(Call(), _random.Next(3) == 0 ? _machine.Fence : new(1), Moment));
+                break;
+        }
     }
 
     /// <summary>Another instance on the same store releases the lease or wants it, or an operator reads the key.
@@ -262,7 +323,8 @@ internal sealed class RandomHistory
 
             _effect = decision.Effect;
             Say($"  {_effect} {_effect.Lease.ToBits()} {_effect.Old.ToBits()} {_effect.LastEnded.ToBits()} "
-                + $"{_effect.UnsharedEpoch}");
+                + $"{_effect.UnsharedEpoch} {_effect.Shortens} {_effect.Journal?.ToText()} "
+                + $"{string.Join(',', _effect.KnownHolds ?? [])}");
             if (_random.Next(3) == 0)
             {
                 return;

@@ -1,4 +1,3 @@
-using System.Reflection;
 using LockActors.TestKit;
 
 namespace LockActors.Decisions;
@@ -21,7 +20,8 @@ internal sealed class RandomRequests(Random random, int theme)
         };
         var wait = random.Next(4) == 0 ? 0 : random.Next(1, 30);
         var keeps = theme == 0 && random.Next(3) == 0;
-        var request = new LockRequest
+        var confirms = random.Next(2) == 0;
+        return new()
         {
             Id = Some.Request(++_request),
             Mode = mode,
@@ -34,14 +34,14 @@ internal sealed class RandomRequests(Random random, int theme)
             Hold = TimeSpan.FromSeconds(random.Next(3) == 0 ? 0 : wait),
             TokenBlock = 1 + random.Next(2),
             NeedsConfirm = random.Next(2) == 0,
+            Caller = keeps ? _keeper : null,
+            MayKeep = keeps,
+            IsInProcess = random.Next(4) == 0,
+            AlwaysConfirms = confirms,
+            IsOverdue = confirms && random.Next(4) == 0,
+            IsProxied = confirms && random.Next(4) == 0,
+            RoundTrip = TimeSpan.FromSeconds(confirms && random.Next(5) == 0 ? 1 : 0),
+            Standby = random.Next(4) == 0 ? StandbyKind.Plain : StandbyKind.None,
         };
-        Set("Caller", keeps ? _keeper : null);
-        Set("MayKeep", keeps);
-        Set("IsInProcess", random.Next(3) == 0);
-        return request;
-
-        // These members are internal to Abstractions.
-        void Set(string name, object? value) => typeof(LockRequest)
-            .GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic)!.SetValue(request, value);
     }
 }

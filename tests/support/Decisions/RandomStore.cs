@@ -7,7 +7,8 @@ namespace LockActors.Decisions;
 /// <summary>The lease store of a history, with its faults.</summary>
 internal sealed class RandomStore(Random random)
 {
-    private readonly SimLeaseStore _leases = new();
+    private SimLeaseStore _leases = new();
+    private SimLeaseStore _replica = new();
 
     public StoredState Load(TimeSpan now) => _leases.Load(now);
 
@@ -43,13 +44,18 @@ internal sealed class RandomStore(Random random)
         return Apply(effect, now);
     }
 
+    public void KeepReplica() => _replica = _leases.Copy();
+
+    /// <summary>Goes back to the last replica, or to an empty store.</summary>
+    public void FailOver() => (_leases, _replica) = (_replica, new());
+
     /// <summary>Another instance removes the lease, as it does when the holder releases through it.</summary>
     public void ReleaseElsewhere(TimeSpan now)
     {
         if (_leases.LeaseAt(now) is { IsNone: false } lease)
         {
-            var stale = new StaleLeases.Entry(lease, default, Guarded: false) { UnsharedEpoch = StoreEffect.NoEpoch };
-            _leases.Apply(stale.Removal(now), now);
+            var removal = new StoreEffect { Verb = StoreVerb.Remove, Lease = lease, OldLeftAtMost = TimeSpan.MaxValue };
+            _leases.Apply(removal with { UnsharedEpoch = StoreEffect.NoEpoch }, now);
         }
     }
 
@@ -61,7 +67,12 @@ internal sealed class RandomStore(Random random)
         {
             StoreOutcome.Done when effect.Verb == StoreVerb.Load =>
                 machine.StoreLoaded(state.Lease is { } lease ? [lease] : [], state.Fence, now),
-            StoreOutcome.Done => machine.StoreDone(now, othersWait: reply.OthersWait && machine.SharesReaders),
+            StoreOutcome.Done => machine.StoreDone(
+                now,
+                joined: default,
+                reply.OthersWait && machine.SharesReaders,
+                permits: effect.Batch?.Quotas.LastOrDefault() ?? 0,
+                effect.LastToken),
             StoreOutcome.Refused => machine.StoreRefused(reply.Refusal, now),
             _ => machine.StoreFailed(now),
         };
