@@ -41,7 +41,7 @@ public sealed class LocalLockService
         _table = new ActorTable(limits, options.Store, options.IdleAfter, time, monitor)
         {
             LongHeld = options.LongHeld,
-            LeavesRecoveredLeases = true,
+            IsLocalService = true,
             TakesTurns = options.Store.Find<IHasNoWaitQueue>() is { TakesTurns: true },
         };
     }

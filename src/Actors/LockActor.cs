@@ -45,14 +45,11 @@ public sealed partial class LockActor : IDeadlineOwner
         Key = key;
         _table = table;
         var store = table.Store;
-        _machine = new(table.Limits, table.Fence, awaitsRestore: store.IsDurable, placesUnseen: store.PlacesUnseen)
+        _machine = new(table.Mode, table.Limits, table.Fence, store.PlacesUnseen)
         {
             Service = table.Service,
             SharesReaders = store.SharesReaders,
-            RecordsHolders = table.RecordsHolders,
             Address = table.Recalls?.Address,
-            AsksToLoad = true,
-            LeavesRecoveredLeases = table.LeavesRecoveredLeases,
             Turn = table.TakesTurns ? new() : null,
         };
     }

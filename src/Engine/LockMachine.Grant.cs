@@ -105,7 +105,7 @@ public sealed partial class LockMachine
             _lease.Origin = winner.Request.IsInProcess ? LeaseOrigin.GrantedInProcess : LeaseOrigin.Granted;
             if (winner.MayCache && NextWaiter is null && !_caching!.Yields(Now))
             {
-                _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: _isDurable);
+                _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: IsDurable);
             }
 
             var permits = reply.PermitsOf(asked);

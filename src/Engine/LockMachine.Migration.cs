@@ -101,7 +101,7 @@ public sealed partial class LockMachine
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
-        var mayBeLost = AsksToLoad && migration?.NeedsRestoring(lease, fence) == true;
+        var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
         lease ??= migration?.LeaseAt(Now);
         if (lease?.Left > TimeSpan.Zero && !IsOver(lease))
         {
@@ -130,7 +130,7 @@ public sealed partial class LockMachine
 
             if (migration.Left.Keeper is { } cacheOwner)
             {
-                (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, _isDurable);
+                (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, IsDurable);
             }
         }
         else if (migration?.Left.Lease is { } endedOnTheWay)

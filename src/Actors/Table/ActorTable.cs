@@ -81,7 +81,7 @@ internal sealed class ActorTable : IDisposable
     /// number.</summary>
     public uint Service { get; init; } = BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint)));
 
-    /// <summary>See <see cref="LockMachine.RecordsHolders"/>. It is of use only if a later process has the same
+    /// <summary>Whether the holders are written to the store. That is of use only if a later process has the same
     /// <see cref="Service"/>.</summary>
     internal bool RecordsHolders { get; init; }
 
@@ -109,8 +109,16 @@ internal sealed class ActorTable : IDisposable
     /// and wait ignore them.</summary>
     public IReadOnlyList<string> LongHeld { get; init; } = [];
 
-    /// <summary>See <see cref="LockMachine.LeavesRecoveredLeases"/>.</summary>
-    public bool LeavesRecoveredLeases { get; init; }
+    /// <summary>Whether the actors belong to a process without a server.</summary>
+    public bool IsLocalService { get; init; }
+
+    internal StoreMode Mode => this switch
+    {
+        { Store.IsDurable: false } => StoreMode.InMemory,
+        { IsLocalService: true } => StoreMode.LocalService,
+        { RecordsHolders: true } => StoreMode.SiloWithJournals,
+        _ => StoreMode.Silo,
+    };
 
     /// <summary>Whether the silo is shutting down, and other silos may already serve the keys of its actors.</summary>
     public bool IsLeaving

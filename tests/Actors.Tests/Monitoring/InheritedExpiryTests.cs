@@ -165,7 +165,7 @@ public sealed class InheritedExpiryTests : IDisposable
     [InlineData(true)]
     public async Task Lease_WhoseHolderWasDoneOutsideSilos_IsNoLossAtANewSilo(bool hasScope)
     {
-        var outside = NewTable(leavesRecoveredLeases: true, recordsHolders: false);
+        var outside = NewTable(isLocalService: true, recordsHolders: false);
         var lease = await TakeAsync(LockMode.Exclusive, hasScope, outside);
         _clock.Advance(1);
         var silo = NewTable();
@@ -202,7 +202,7 @@ public sealed class InheritedExpiryTests : IDisposable
     {
         await TakeAsync(LockMode.Exclusive);
         _clock.Advance(1);
-        var table = isWaiterOutsideSilos ? NewTable(leavesRecoveredLeases: true) : _standby;
+        var table = isWaiterOutsideSilos ? NewTable(isLocalService: true) : _standby;
 
         await GetAfterAsync(Wait(table, LockMode.Exclusive), Ttl + 2);
 
@@ -236,13 +236,13 @@ public sealed class InheritedExpiryTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await waiting.Soon()).Outcome);
     }
 
-    private ActorTable NewTable(bool leavesRecoveredLeases = false, bool recordsHolders = true)
+    private ActorTable NewTable(bool isLocalService = false, bool recordsHolders = true)
     {
         _tables.Add(new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
         {
             Service = 1,
             RecordsHolders = recordsHolders,
-            LeavesRecoveredLeases = leavesRecoveredLeases,
+            IsLocalService = isLocalService,
         });
         return _tables[^1];
     }

@@ -11,12 +11,9 @@ internal sealed partial class World
 
     /// <summary>A machine as a lock actor makes it over a durable store.</summary>
     private LockMachine NewMachine() => new(
-        Limits with { LockDelay = _alphabet.LockDelay }, awaitsRestore: true,
-        placesUnseen: _alphabet.PlacesUnseen)
-    {
-        AsksToLoad = true,
-        RecordsHolders = _alphabet.RecordsHolders,
-    };
+        _alphabet.RecordsHolders ? StoreMode.SiloWithJournals : StoreMode.Silo,
+        Limits with { LockDelay = _alphabet.LockDelay },
+        placesUnseen: _alphabet.PlacesUnseen);
 
     /// <summary>What a grain does on activation when its store must be read before the first write.</summary>
     private void LoadAtStart()

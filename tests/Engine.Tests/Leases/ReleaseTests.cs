@@ -10,7 +10,7 @@ public class ReleaseTests
     [Fact]
     public void Release_WithTheLingerArgumentOfRelease05_RemovesEachLeaseAtOnce()
     {
-        var rig = new Rig(manualStore: true, linger: 1);
+        var rig = new Rig(manualStore: true) { Machine = new(LockLimits.Default, linger: TimeSpan.FromSeconds(1)) };
         for (var request = 1; request <= 3; request++)
         {
             rig.Acquire(request);

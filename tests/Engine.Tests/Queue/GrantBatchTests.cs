@@ -187,7 +187,7 @@ public class GrantBatchTests
     [InlineData(LockMode.Shared, 0, false)]
     public void FirstWrite_OfALease_ServesTheWaitersUpToTheNextWriter(LockMode mode, int limit, bool sharesReaders)
     {
-        var rig = new Rig(manualStore: true, sharesReaders: sharesReaders, recordsHolders: true);
+        var rig = new Rig(manualStore: true, sharesReaders: sharesReaders, recordsHolders: true, writesFirst: true);
         rig.Acquire(1);
         rig.Placed();
         for (var request = 2; request <= 60; request++)
@@ -197,7 +197,7 @@ public class GrantBatchTests
 
         rig.Release(1);
         var recorded = JournalFormat.ReadHolders(rig.Effect.Batch!.Journal!.ToText())!;
-        var grants = rig.PlacedInFull();
+        var grants = Array.FindAll(rig.PlacedInFull(), static answer => answer.Kind != AnswerKind.Released);
 
         Assert.Equal(Requests(2, 50), grants.Select(static grant => grant.Request));
         Assert.Equal(recorded.Select(static each => each.Lease), grants.Select(static each => each.Lease));
@@ -209,14 +209,14 @@ public class GrantBatchTests
     [Fact]
     public void FirstWrite_OfALease_LeavesAWaiterWithALongerTtlToTheNext()
     {
-        var rig = new Rig(manualStore: true, sharesReaders: true, recordsHolders: true);
+        var rig = new Rig(manualStore: true, sharesReaders: true, recordsHolders: true, writesFirst: true);
         rig.Acquire(1);
         rig.Placed();
         rig.Take(2, Limit, wait: 60, ttl: 5);
         rig.Take(3, Limit, wait: 60, ttl: 50);
         rig.Release(1);
 
-        Assert.Equal(TimeSpan.FromSeconds(5), rig.PlacedInFull().Only(AnswerKind.Granted).ValidFor);
+        Assert.Equal(TimeSpan.FromSeconds(5), rig.PlacedInFull().To(2, AnswerKind.Granted).ValidFor);
 
         Assert.Equal(TimeSpan.FromSeconds(50), rig.Effect.Ttl);
         Assert.Equal(TimeSpan.FromSeconds(50), rig.PlacedInFull().Only(AnswerKind.Granted).ValidFor);

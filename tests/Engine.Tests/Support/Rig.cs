@@ -18,23 +18,26 @@ internal sealed class Rig
     private TimeSpan _storedUntil;
 
     public Rig(
-        LockLimits? limits = null, bool manualStore = false, long fence = 0, double linger = 0, bool durable = false,
+        LockLimits? limits = null, bool manualStore = false, long fence = 0, bool durable = false,
         bool sharesReaders = false, bool takesTurns = false, bool recordsHolders = false, bool writesFirst = false)
     {
         _limits = limits ?? LockLimits.Default;
-        Machine = new LockMachine(
-            _limits, new FencingToken(fence), TimeSpan.FromSeconds(linger), awaitsRestore: durable, writesFirst)
+        var mode = (durable, recordsHolders, sharesReaders) switch
+        {
+            (_, true, _) => StoreMode.SiloWithJournals,
+            (false, _, _) => StoreMode.InMemory,
+            (_, _, true) => StoreMode.LocalService,
+            _ => StoreMode.Silo,
+        };
+        Machine = new LockMachine(mode, _limits, new FencingToken(fence), writesFirst)
         {
             SharesReaders = sharesReaders,
-            RecordsHolders = recordsHolders,
-            AsksToLoad = true,
-            LeavesRecoveredLeases = sharesReaders,
             Turn = takesTurns ? new() : null,
         };
         _manualStore = manualStore;
     }
 
-    public LockMachine Machine { get; private set; }
+    public LockMachine Machine { get; set; }
 
     public TimeSpan Now { get; set; } = TimeSpan.FromSeconds(1000);
 
@@ -193,7 +196,7 @@ internal sealed class Rig
     public void TakeOver(LeftKey left)
     {
         Effect = default;
-        Machine = new LockMachine(_limits, awaitsRestore: true) { AsksToLoad = true };
+        Machine = new LockMachine(StoreMode.Silo, _limits);
         Follow(Machine.TakeOver(left, Moment));
         foreach (var request in left.Waiting)
         {

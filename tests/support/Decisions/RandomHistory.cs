@@ -66,17 +66,30 @@ internal sealed class RandomHistory
         return _log.ToString();
     }
 
-    private LockMachine NewMachine(bool isDurable) => new(
-        Limits with { LockDelay = TimeSpan.FromSeconds(_seed % 7 == 3 ? 1 : 0) },
-        awaitsRestore: isDurable,
-        placesUnseen: _seed % 19 < 12)
+    private LockMachine NewMachine(bool isDurable)
     {
-        SharesReaders = _seed % 11 < 5,
-        Address = _seed % 23 < 12 ? 1 : null,
-        AsksToLoad = !UsesRestore,
-        RecordsHolders = isDurable && !UsesRestore && IsOfSilo && _seed % 37 < 25,
-        LeavesRecoveredLeases = !UsesRestore && !IsOfSilo,
-    };
+        var limits = Limits with { LockDelay = TimeSpan.FromSeconds(_seed % 7 == 3 ? 1 : 0) };
+        var placesUnseen = _seed % 19 < 12;
+        var hasJournals = isDurable && !UsesRestore && IsOfSilo && _seed % 37 < 25;
+#if MODE_FLAGS
+        return new(limits, awaitsRestore: isDurable, placesUnseen: placesUnseen)
+        {
+            AsksToLoad = !UsesRestore,
+            RecordsHolders = hasJournals,
+            LeavesRecoveredLeases = !UsesRestore && !IsOfSilo,
+#else
+        var mode = !isDurable ? StoreMode.InMemory
+            : UsesRestore ? StoreMode.LoadedByCaller
+            : hasJournals ? StoreMode.SiloWithJournals
+            : IsOfSilo ? StoreMode.Silo
+            : StoreMode.LocalService;
+        return new(mode, limits, placesUnseen: placesUnseen)
+        {
+#endif
+            SharesReaders = _seed % 11 < 5,
+            Address = _seed % 23 < 12 ? 1 : null,
+        };
+    }
 
     private void Step()
     {

@@ -58,12 +58,10 @@ internal sealed class DrivenService(SemaphoreHistory history, ILeaseStore store,
     }
 
     private static LockMachine NewMachine(uint service, bool recordsHolders) =>
-        new(LockLimits.Default, awaitsRestore: true, placesUnseen: true)
+        new(recordsHolders ? StoreMode.SiloWithJournals : StoreMode.Silo, LockLimits.Default, placesUnseen: true)
         {
             Service = service,
             SharesReaders = true,
-            RecordsHolders = recordsHolders,
-            AsksToLoad = true,
         };
 
     private Task AskAsync(LockRequest request) =>
