@@ -26,7 +26,9 @@ internal struct PendingRenewals
         var servesRenewal = false;
         foreach (ref readonly var call in Asked)
         {
-            servesAcquire |= !call.Request.IsNone;
+            // The repeated call of a re-entry is answered from memory, and leaves the check to its confirmation.
+            var confirmsReentry = lease.IsReentered && call.Confirmation is { Hold: not { IsNone: true } };
+            servesAcquire |= !call.Request.IsNone || confirmsReentry;
             servesRenewal |= call is { Request.IsNone: true, Holder.IsNone: false, Confirmation: null };
         }
 

@@ -14,7 +14,8 @@ internal readonly record struct LeaseExtension(FencingToken Token, TimeSpan Last
     /// <summary>Whether another activation wrote the lease last.</summary>
     public bool IsClaim { get; init; }
 
-    /// <summary>Whether an acquire waits for it: of a new holder, a re-entry, or a repeated request.</summary>
+    /// <summary>Whether an acquire waits for it: of a new holder, a repeated request, or a re-entry, whose
+    /// confirmation counts too.</summary>
     public bool ServesAcquire { get; init; }
 
     /// <summary>Whether a holder's renewal waits for it.</summary>

@@ -77,6 +77,24 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
     }
 
+    [Fact]
+    public async Task Reentry_ThatWasRefusedAndRepeated_IsNotConfirmedUntilTheLeaseIsRenewed()
+    {
+        var held = (await TryAsync(LockMode.Exclusive)).Grant!;
+        _table.OnSilenceEnded();
+        Restore();
+        var reentry = new LockRequest { Id = RequestId.New(), ReentrancyScope = _scope, AlwaysConfirms = true };
+        Assert.Equal(LockOutcome.Unavailable, (await Actor.AcquireAsync(reentry).Soon()).Outcome);
+
+        // The store has applied the write, so the repeated call finds its hold.
+        _clock.Advance(1);
+        Assert.False((await Actor.AcquireAsync(reentry).Soon()).Grant!.Confirmed);
+        Assert.Equal(RenewOutcome.Unavailable, (await Actor.ConfirmAsync(held.LeaseId).Soon()).Outcome);
+
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.ConfirmAsync(held.LeaseId).Soon()).Outcome);
+    }
+
     [Theory]
     [MemberData(nameof(Modes))]
     public async Task Lease_AfterOnlyASilenceOrOnlyARestore_AdmitsHolders(LockMode mode)
