@@ -39,18 +39,19 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => GrantAsync(key, effect);
 
-    /// <summary>A lease that was missing causes a probe. In a grace period, it replaces one with a lower token,
-    /// and is restored even if it has expired or was removed since the loss.</summary>
+    /// <summary>A refused renewal or a missing lease causes a probe, and the renewal is repeated if that finds a grace
+    /// period. The lease then replaces one with a lower token, and is restored even if it has expired or was removed
+    /// since the loss.</summary>
     public async ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
     {
-        var wasMissing = false;
+        var (wasMissing, reclaims) = (false, false);
         var reply = await _link.CallAsync(() =>
         {
             var found = _redis[key].Load(_redis.Now);
             var isOlder = found.Lease?.Token < effect.Token
                 && !(effect.Lease.IsOfGroup && found.Lease.Lease.IsSameGroup(effect.Lease))
                 && (found.Lease.Lease.IsOfGroup || found.Fence < effect.Token);
-            var reclaims = _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false };
+            reclaims = Reclaims(effect);
             if (isOlder && reclaims)
             {
                 _redis[key].LoseData(withFence: true);
@@ -59,7 +60,13 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             wasMissing = found.Lease is null;
             return _redis.Apply(_link.Node, key, effect, reclaims);
         });
-        return wasMissing && !await ProbeAsync() ? StoreReply.Failed : reply;
+        var isRefusedEarly = reply.Outcome == StoreOutcome.Refused && effect.Ttl > TimeSpan.Zero && !reclaims;
+        if ((wasMissing || isRefusedEarly) && !await ProbeAsync())
+        {
+            return StoreReply.Failed;
+        }
+
+        return isRefusedEarly && Reclaims(effect) ? await ExtendAsync(key, effect) : reply;
     }
 
     public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
@@ -75,6 +82,9 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public async ValueTask<bool> ReachesAsync(string serverId) =>
         await ProbeAsync() && RestartProbeResult.ServerIdOf(_grace.Marker) == serverId;
+
+    private bool Reclaims(in StoreEffect effect) =>
+        _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false };
 
     private async ValueTask<StoreReply> GrantAsync(LockKey key, StoreEffect effect)
     {
