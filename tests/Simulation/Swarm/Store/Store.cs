@@ -15,7 +15,9 @@ internal sealed class Store
     {
         _world = world;
         Redis = new(world.Simulator, world.Trail, world.Formatter);
-        Redis.Wanted += (address, key) => _connections[address].Recall(key);
+
+        // The random bits of a lease id can look like the address of a cached lease.
+        Redis.Wanted += (address, key) => _connections.ElementAtOrDefault(address)?.Recall(key);
         Redis.Written += OnWritten;
     }
 
