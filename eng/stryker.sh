@@ -22,7 +22,7 @@ filter=LockActors
 options=()
 left_out=
 kept=
-recovery=(LockMachine.{Load,Verify,Migration}.cs 'Migration/*.cs' Operations/{KeyLoader,LeaseVerifier}.cs)
+recovery=(LockMachine.{Load,Verify,Migration,Reconcile}.cs 'Migration/*.cs' Operations/{KeyLoader,LeaseVerifier}.cs)
 case $part in
   engine)
     # The history and property tests would take minutes for each mutant.
@@ -42,6 +42,7 @@ case $part in
   activations)
     project=Engine tests=Engine.Tests left_out='Histories/**;PropertyTests.cs;AllocationTests.cs'
     files=('Scopes/*.cs' LockMachine.Verify.cs Operations/{KeyLoader,LeaseVerifier}.cs Leases/Confirmation.cs)
+    files+=('Knowledge/*.cs' Operations/LeaseComparer.cs)
     ;;
   catch-up)
     # The Lua script is not mutated. Its rules have patches in tests/data/Mutants.

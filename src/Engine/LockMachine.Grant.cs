@@ -101,8 +101,7 @@ public sealed partial class LockMachine
         winner.MayBeStored = winner.CancelledWhileGranting;
         if (!winner.CancelledWhileGranting)
         {
-            _lease = new(effect, _store.Since, Now);
-            _lease.Origin = winner.Request.IsInProcess ? LeaseOrigin.GrantedInProcess : LeaseOrigin.Granted;
+            _lease = new(effect, isPrivate: winner.Request.IsInProcess, _store.Since, Now);
             if (winner.MayCache && NextWaiter is null && !_caching!.Yields(Now))
             {
                 _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: IsDurable);
@@ -210,7 +209,7 @@ public sealed partial class LockMachine
         // Another activation may have claimed the replaced lease, and still list the holders that have ended here.
         var mayBeClaimed = MayHaveOtherHolders(effect.Old);
         var mayHaveRoom = mayBeClaimed || MayJoinLeaseOfOwnService(refusal);
-        if ((mayHaveRoom && !granting.HasLoadedAfterRefusal) || MayHoldElsewhere(granting) || HasWaiterThatMayHold)
+        if ((mayHaveRoom && !granting.HasLoadedAfterRefusal) || MustLoadToRefuse(granting) || HasWaiterThatMayHold)
         {
             LoadAfterRefusal(granting);
         }
@@ -243,15 +242,15 @@ public sealed partial class LockMachine
     private bool MayHaveMetLastLease(in StoreEffect refused, in StoreRefusal refusal) =>
         _limits.IsOverlong(refusal.HeldFor) && Ended?.MayHaveBlocked(refused) == true;
 
-    private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MayHoldElsewhere);
+    private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MustLoadToRefuse);
 
     /// <summary>Whether the lease that has refused a grant may be the waiter's own, or that of its scope.</summary>
-    private bool MayHoldElsewhere(Waiter waiter) => !waiter.HasLoadedAfterRefusal && MayHoldElsewhere(waiter.Request);
+    private bool MustLoadToRefuse(Waiter waiter) => !waiter.HasLoadedAfterRefusal && MustLoadToRefuse(waiter.Request);
 
     private void LoadAfterRefusal(Waiter granting)
     {
         granting.HasLoadedAfterRefusal = true;
-        foreach (var waiter in _queue.All.Where(MayHoldElsewhere))
+        foreach (var waiter in _queue.All.Where(MustLoadToRefuse))
         {
             waiter.HasLoadedAfterRefusal = true;
         }
@@ -471,8 +470,8 @@ public sealed partial class LockMachine
     private void GrantHeld(in RenewalRequest asked, Holder holder, bool mayBeOutdated)
     {
         var isFirstReentry = holder.Count > 1 && !_lease.IsReentered;
-        var mayBeRevoked = ConsultsStore && Now >= UncheckedJoinsUntil;
-        if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && (MayChangeElsewhere || mayBeRevoked)))
+        var mustCheck = MustAskStore(Assertion.HolderIsUnchanged) || (ConsultsStore && Now >= UncheckedJoinsUntil);
+        if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && mustCheck))
         {
             _renewals.Add(asked);
         }

@@ -6,10 +6,6 @@ namespace LockActors.Engine;
 /// waiters from this one, unless it crashed.</summary>
 public sealed partial class LockMachine
 {
-    /// <summary>Whether a restore was refused for another lease, so that it may succeed once that lease is gone.
-    /// </summary>
-    private bool MayRepeatRestore => _lease.MayBeLost && _store is { HasMetOtherLease: true, Refusals: <= 2 };
-
     /// <summary>Stops granting, and removes released leases from the store at once. Call it before the process stops or
     /// the key migrates. A held lease stays.</summary>
     /// <param name="now">The time.</param>
@@ -69,7 +65,11 @@ public sealed partial class LockMachine
         Invariant.Require(_granting is null && _queue.Count == 0);
         Invariant.Require(AwaitsRestore || left.Lease is null);
         Begin(now);
-        _loader.OnMigrated(left, Now);
+        if (AwaitsRestore)
+        {
+            _loader.OnMigrated(left, Now);
+        }
+
         _tokens.RaiseTo(left.Fence.Value);
         _pause.Extend(Now + left.NoGrantFor);
         foreach (var ended in left.Ended)
@@ -97,7 +97,8 @@ public sealed partial class LockMachine
         Invariant.Require(!_lease.IsHeld && _granting is null && !_store.IsBusy);
         Invariant.Require(AwaitsRestore || _queue.Count == 0);
         Invariant.Require(lease is null || !lease.Request.IsNone);
-        var migration = _loader.CompleteFirstLoad();
+        var migration = _loader.TakeMigration();
+        _lease.On(LeaseEvent.KeyRead);
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
@@ -123,7 +124,7 @@ public sealed partial class LockMachine
             {
                 RestoreLease();
             }
-            else if (Recorder is not null && !_lease.HasLoadedHolders)
+            else if (Recorder is not null && !_lease.KnowsAllHolders)
             {
                 _renewals.RewriteLease();
             }
@@ -195,269 +196,6 @@ public sealed partial class LockMachine
         if (_holders.Count > 0 && _holders.OldestFirst().First() is var oldest)
         {
             NoteHolder(LockEventKind.Restored, oldest, oldest.Request);
-        }
-    }
-
-    /// <summary>Compares the lease here with what a load has found. The store decides: if another activation has
-    /// changed the holders, this one starts again from theirs.</summary>
-    private void Reconcile(RestoredLease[] leases, FencingToken fence)
-    {
-        var refused = _loader.TakeRefused();
-        if (!_lease.IsHeld)
-        {
-            if (refused != StoreCallPurpose.None && Array.Find(leases, IsOfThisService) is { } other
-                && (RecordsHolders || !other.Lease.IsOfGroup) && IsOfAnotherProcess(other))
-            {
-                StartAgainFrom(other, fence);
-            }
-            else if (refused == StoreCallPurpose.Remove && Array.Exists(leases, HasScope))
-            {
-                // The lease that was refused has no hold left, so a waiter may replace it.
-                _pause.PollNow();
-                BackOffIfRepeated();
-            }
-        }
-        else if (refused == StoreCallPurpose.Renew && leases is [] && MayRepeatRestore)
-        {
-            _renewals.RewriteLease();
-        }
-        else if (refused == StoreCallPurpose.Renew && Array.Find(leases, IsOutdatedRestore) is { } outdated)
-        {
-            _staleLeases.Clear(outdated.Lease);
-            _staleLeases.Add(new(outdated.Lease, Now + _limits.MaxTtl, Guarded: false));
-        }
-        else if (refused == StoreCallPurpose.Renew
-            && Array.Find(leases, each => IsUndoneUpgrade(each, fence)) is { } readers)
-        {
-            StartAgainFrom(readers, fence);
-        }
-        else if (Scope is not null)
-        {
-            var found = Array.Find(leases, each => each.Lease == _lease.Id && each.Left > TimeSpan.Zero);
-            var isChanged = found?.TokenBlock != _lease.Epoch || found.Token > _lease.Token;
-            if (found is not null && (isChanged || refused == StoreCallPurpose.Renew))
-            {
-                ReloadScope(found, fence);
-            }
-            else if (refused == StoreCallPurpose.Renew)
-            {
-                OnLeaseGone(new(StoreRefusalKind.Absent, Fence: fence));
-            }
-        }
-        else if (Recorder is { } recorder)
-        {
-            var found = Array.Find(leases, each => each.Lease.IsSameGroup(_lease.Id) && each.Left > TimeSpan.Zero);
-            if (Array.Find(leases, each => each.Lease.IsIn(_lease.Id) && each.Left > TimeSpan.Zero) is { } upgraded
-                && (upgraded.Lease != _lease.Former || refused == StoreCallPurpose.Renew))
-            {
-                StartAgainFrom(IsOver(upgraded) ? null : upgraded, fence);
-            }
-            else if (found is not null && recorder.IsChangedElsewhere(found, _lease))
-            {
-                StartAgainFrom(found, fence);
-            }
-            else if (found is { Journal: not null } && !_lease.IsStoredAs(found.Lease))
-            {
-                RepeatClaim(found);
-            }
-            else if (refused is not (StoreCallPurpose.None or StoreCallPurpose.Remove))
-            {
-                // A removal was that of another lease, so its refusal says nothing about this one.
-                OnSharedLeaseGone(refused, found is null ? fence : default);
-            }
-        }
-        else if (refused == StoreCallPurpose.Renew)
-        {
-            OnLeaseGone(new(StoreRefusalKind.Absent, Fence: fence));
-        }
-    }
-
-    /// <summary>Claims a shared lease again, because the store has gone back to before this activation's claim.
-    /// </summary>
-    private void RepeatClaim(RestoredLease found)
-    {
-        _lease.Former = found.Lease;
-        _renewals.RewriteLease();
-        if (_lease.MayBeLost && !found.MayHaveEnded)
-        {
-            // Another activation has restored the lease, and may renew its holders until the claim arrives.
-            ExpectUnknownHolders();
-        }
-    }
-
-    private void ExpectUnknownHolders()
-    {
-        _holders.ExpectUnknown(_lease, _lease.Deadline);
-        ReopenUncertainExpiries();
-    }
-
-    /// <summary>Counts the holders that have expired here as unknown, if the journal may lack their renewals.
-    /// </summary>
-    private void ReopenUncertainExpiries()
-    {
-        if (RecordsHolders && !_holders.KnowsLimitedShares)
-        {
-            Ended?.ReopenExpiredHoldersOf(_lease.Id);
-        }
-    }
-
-    /// <summary>Whether a standby has restored a lease that ended before the present one, which it keeps out of the
-    /// store. If it cannot be removed, the present lease is lost.</summary>
-    private bool IsOutdatedRestore(RestoredLease found) =>
-        _lease.MayBeLost && _store.Refusals <= 2 && found.Token < _lease.Token
-        && (IsReadLockOfWriter(found) || ReasonOf(found.Lease).IsReleaseOrRevoke());
-
-    /// <summary>Whether the activation that wrote this upgrade has undone it, because its caller had left. That raises
-    /// the fencing counter to the upgrade's token, which an outdated lease cannot have.</summary>
-    private bool IsUndoneUpgrade(RestoredLease found, FencingToken fence) =>
-        !_lease.IsGrantedHere && IsReadLockOfWriter(found) && fence >= _lease.Token;
-
-    private bool IsReadLockOfWriter(RestoredLease found) =>
-        _holders.Only is not null && IsOwnSharedLease(found) && _lease.Id.IsIn(found.Lease);
-
-    /// <summary>Continues from the stored holds of a scope, and runs the unanswered calls again.</summary>
-    private void ReloadScope(RestoredLease found, FencingToken fence)
-    {
-        var scope = Scope!;
-        var holder = _holders.Only!;
-        var epoch = _lease.Epoch;
-        var promised = _lease.Left(Now);
-        var lacksReentry = _lease.IsReentered && !found.IsReentered;
-        if (found.TokenBlock == epoch)
-        {
-            BackOffIfRepeated();
-        }
-
-        var calls = _renewals.TakeAll();
-        var knownIn = _lease.MayBeLost ? Math.Max(epoch, found.TokenBlock) : epoch;
-        var isHeld = scope.Load(
-            found, holder, holder.MayHaveMoreRequests ? null : (holder.Requests, knownIn), Ended, ConfirmDeadline);
-        _lease.OnReloaded(new(found, fence, _limits, _store.Since, At), knowsAllHolds: scope.IsGranter);
-        _tokens.RaiseTo(_lease.Fence);
-        holder.Token = found.Token;
-        holder.Confirmed |= found.TokenBlock > epoch;
-        SetValidity(holder, holder.Ttl, _lease.CountedFrom, _lease.Ttl);
-        _deferred.SetHoldsLeft(isHeld ? holder.Count : 0);
-        if (!isHeld)
-        {
-            End(holder, EndReason.Released);
-        }
-        else if (_lease.MayBeLost)
-        {
-            _lease.RestoreFor(promised, Now);
-            _renewals.RewriteLease();
-            if (lacksReentry)
-            {
-                scope.OnReentryLost();
-            }
-        }
-
-        ApplyEarlyHolderCalls();
-        foreach (var call in calls.Where(static call => !call.Holder.IsNone))
-        {
-            if (isHeld)
-            {
-                RunAgain(call);
-            }
-            else
-            {
-                RunAgainAfterLoad(call);
-            }
-        }
-    }
-
-    /// <summary>Treats a refusal that no change explains as a failure of the store, unless it is the first in a row.
-    /// The masters of a quorum can differ within an epoch, which the next write mends.</summary>
-    private void BackOffIfRepeated()
-    {
-        if (_store.Refusals > 1)
-        {
-            _store.Retry.Wait(Now);
-            _renewals.OnFailed(_decision);
-        }
-    }
-
-    /// <summary>Ends a shared lease that the store no longer has. Grants pause, unless the fencing counter shows that
-    /// another activation has served and ended its holders.</summary>
-    private void OnSharedLeaseGone(StoreCallPurpose refused, FencingToken fence)
-    {
-        var hasEndedElsewhere = _lease.IsRecoveredWithHolders
-            ? fence >= _lease.Token
-            : MayBeTakenOver && !_lease.MayBeLost && fence.Value > _lease.StoredFence;
-        if (refused == StoreCallPurpose.Verify || hasEndedElsewhere)
-        {
-            foreach (var holder in _holders.Known.Where(_ => _lease.HasRunOut(Now)))
-            {
-                PresumeExpiry(holder);
-            }
-
-            StartAgainFrom(null, fence);
-        }
-        else
-        {
-            LoseLease();
-        }
-    }
-
-    /// <summary>Replaces what is known here with the stored lease, if any, and runs the unanswered calls again.
-    /// </summary>
-    private void StartAgainFrom(RestoredLease? found, FencingToken fence)
-    {
-        UndoJoins(isFailure: false);
-        var calls = _renewals.TakeAll();
-        var granted = Array.FindAll(calls, each => _holders.Find(each.Holder) is { HasValidity: true });
-        var claimedAs = _lease is { IsUnclaimed: true, Id.IsOfGroup: true } && found is { Lease.IsOfGroup: true }
-            ? _lease.Id
-            : default;
-        var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
-        var wasRestorer = _lease is { IsHeld: true, Origin: not LeaseOrigin.Recovered };
-        ForgetLease();
-
-        // The holds of a superseded lease would get its old token. It blocks the key like the lease of another client.
-        if (found is not null && !_tokens.IsSuperseded(found))
-        {
-            _pause.OnOutsideEnded();
-            Adopt(found, fence, _store.Since);
-            if (mayBeLostUntil > Now && _holders.AreSeveral)
-            {
-                // Another activation may have restored the lease from memory that lacks the holders known here.
-                _lease.OnRestoredElsewhere(Earlier(mayBeLostUntil - Now, _limits.MaxTtl), Now);
-                ExpectUnknownHolders();
-                _renewals.RewriteLease();
-            }
-            else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })
-            {
-                // A former owner may have restored the lease, and left it to this activation since.
-                _lease.Origin = LeaseOrigin.Migrated;
-            }
-
-            // A minority of a quorum may have accepted the last claim.
-            _lease.Id = claimedAs.IsNone || claimedAs == found.Lease ? _lease.Id : claimedAs;
-            ApplyEarlyHolderCalls();
-        }
-
-        // A request that was granted once must not get a second lease.
-        foreach (var each in granted.Where(each => !each.Request.IsNone && _holders.Find(each.Request) is null))
-        {
-            NoteEnded(each.Request, default, EndReason.Lost);
-        }
-
-        foreach (var each in calls.Where(static each => !each.Holder.IsNone))
-        {
-            RunAgain(each);
-        }
-    }
-
-    private void RunAgain(in RenewalRequest call)
-    {
-        if (call.Reentry is { } acquire)
-        {
-            var request = acquire.Request with { Caller = call.Caller ?? acquire.Request.Caller };
-            AcquireLoaded(call.Call, acquire with { Request = request });
-        }
-        else
-        {
-            RenewHere(call);
         }
     }
 

@@ -78,7 +78,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether <see cref="Reclaim"/> would restore a lease with this fencing token or a later one.</summary>
     internal bool Restores(FencingToken token, TimeSpan now) => _lease.IsHeld
-        ? _lease.Origin != LeaseOrigin.Recovered && _lease.Token >= token && _lease.Deadline > now
+        ? _lease.IsRestoredHere && _lease.Token >= token && _lease.Deadline > now
         : _loader.Migration?.LeaseAt(now)?.Token >= token;
 
     /// <summary>How much longer a holder may rely on a lease that is known here: one that is held, is being written,
@@ -109,9 +109,9 @@ public sealed partial class LockMachine
     /// <summary>Whether the loaded leases differ from the one that was written here, and no data loss is known that
     /// explains it.</summary>
     internal bool IsContradictedBy(RestoredLease[] loaded) =>
-        _lease is { IsHeld: true, MayBeLost: false, Origin: not LeaseOrigin.Recovered }
+        _lease is { IsRestoredHere: true, MayBeLost: false }
         && !Array.Exists(loaded, found =>
-            _lease.IsStoredAs(found.Lease) && (Scope is null || found.TokenBlock == _lease.Epoch));
+            _lease.IsStoredAs(found.Lease) && (Scope is null || _lease.IsInEpochOf(found)));
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);
@@ -172,7 +172,7 @@ public sealed partial class LockMachine
             Holder = holders.FirstOrDefault(),
             Holders = holders,
             HolderCount = holders.Length == 0 ? 0 : _holders.Count,
-            IsHeldElsewhere = holders.Length > 0 && _lease.Origin == LeaseOrigin.Recovered,
+            IsHeldElsewhere = holders.Length > 0 && _lease.State == LeaseState.Recovered,
             WaiterCount = Tally(now).Waiting,
             WaitingOnSilos = _queue.Backlog,
             LongestWait = LongestWaitAt(now),

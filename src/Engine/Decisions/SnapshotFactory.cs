@@ -48,7 +48,7 @@ internal static class SnapshotFactory
             {
                 holders.Add(Of(lease, now));
             }
-            else if (here.HolderCount == 1 && own is { Origin: LeaseOrigin.Recovered, HasLoadedHolders: false })
+            else if (here.HolderCount == 1 && own is { State: LeaseState.Recovered, KnowsAllHolders: false })
             {
                 // It may have been renewed elsewhere.
                 holders[0] = found with { ExpiresIn = Later(found.ExpiresIn, lease.Left), Permits = lease.Permits };

@@ -8,7 +8,6 @@ namespace LockActors.Engine;
 internal struct Lease
 {
     public LeaseId Id;
-    public LeaseOrigin Origin;
 
     /// <summary>The lease's previous id, which the store uses until this process first extends the lease. Another
     /// process that uses the old id is refused after that, so only one process changes the holders.</summary>
@@ -51,19 +50,6 @@ internal struct Lease
     /// <summary>Whether the store knows that the lease has been re-entered.</summary>
     public bool IsReentered;
 
-    /// <summary>Whether the lease may have ended, or passed to another activation. No holder joins it until it has been
-    /// extended.</summary>
-    public bool MayHaveEnded;
-
-    /// <summary>Whether the store has reported possible data loss since the last extension.</summary>
-    public bool MayBeLost;
-
-    /// <summary>Whether another instance has ended the lease, and has reported that.</summary>
-    public bool HasEndedElsewhere;
-
-    /// <summary>Whether all holders of an adopted shared lease were loaded from the store.</summary>
-    public bool HasLoadedHolders;
-
     /// <summary>The permits that the store counted for an adopted lease, or 0 if that is unknown.</summary>
     public int FoundPermits;
 
@@ -71,8 +57,10 @@ internal struct Lease
     public TimeSpan VerifiedAt;
 
     /// <summary>Creates the lease that the store has just accepted.</summary>
-    public Lease(in StoreEffect placed, TimeSpan askedAt, TimeSpan now)
+    /// <param name="isPrivate">Whether its client is in this process.</param>
+    public Lease(in StoreEffect placed, bool isPrivate, TimeSpan askedAt, TimeSpan now)
     {
+        Knowledge = new(isPrivate ? LeaseState.Private : LeaseState.Granted);
         Id = placed.Lease;
         Holder = placed.Holder;
         Request = placed.Request;
@@ -97,9 +85,8 @@ internal struct Lease
         Request = found.Request;
         Token = found.Token;
         IsReentered = found.IsReentered;
-        MayHaveEnded = found.MayHaveEnded;
         FoundPermits = found.MayHaveEnded ? 0 : found.Permits;
-        Origin = LeaseOrigin.Recovered;
+        Knowledge = new(LeaseState.Recovered);
         TokenBlock = Id.IsOfGroup ? 1 : found.TokenBlock;
         Epoch = Id.IsOfGroup ? 0 : found.TokenBlock;
         Fence = StoredFence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
@@ -107,39 +94,55 @@ internal struct Lease
         CountedFrom = askedAt;
         GrantedAt = now.Monotonic - FencingTokenSource.AgeOf(Token, now);
         Deadline = Drift.GrantorDeadline(now.Monotonic, Ttl);
+        if (found.MayHaveEnded)
+        {
+            On(LeaseEvent.MayHaveEnded);
+        }
     }
+
+    /// <summary>Stands for the lease of a key that has not been read from the store.</summary>
+    public static Lease Unloaded => new() { Knowledge = new(LeaseState.Unloaded) };
+
+    public LeaseKnowledge Knowledge { readonly get; private set; }
+
+    public readonly LeaseState State => Knowledge.State;
+
+    /// <inheritdoc cref="LeaseKnowledge.MayBeLost"/>
+    public readonly bool MayBeLost => Knowledge.MayBeLost;
 
     public readonly bool IsHeld => !Id.IsNone;
 
     /// <summary>Whether another process granted it, and this one has not extended it yet. A confirmation must then be
     /// written to the store, because another activation may still count the grant as unconfirmed.</summary>
-    public readonly bool IsUnclaimed => Origin is LeaseOrigin.Recovered or LeaseOrigin.Migrated;
+    public readonly bool IsUnclaimed => State is LeaseState.Recovered or LeaseState.Inherited;
+
+    /// <summary>Whether this machine writes the lease again after a data loss.</summary>
+    public readonly bool IsRestoredHere => IsHeld && State != LeaseState.Recovered;
 
     /// <summary>Whether the holders were loaded, but another activation may still change them. The lease does not end
     /// with its last holder until an extension has claimed it, which fails if they have changed.</summary>
-    public readonly bool AwaitsClaim => HasLoadedHolders && IsUnclaimed;
+    public readonly bool AwaitsClaim => Knowledge.HasLoadedHolders && IsUnclaimed;
 
     /// <summary>Whether this machine granted it. Another process may have promised more time than this one ever does.
     /// </summary>
-    public readonly bool IsGrantedHere => Origin is LeaseOrigin.Granted or LeaseOrigin.GrantedInProcess;
+    public readonly bool IsGrantedHere => State is LeaseState.Granted or LeaseState.Private;
+
+    /// <summary>Whether this machine has granted all holders of a shared lease, or has loaded them.</summary>
+    public readonly bool KnowsAllHolders => IsGrantedHere || Knowledge.HasLoadedHolders;
 
     /// <summary>Whether a failed extension may have prolonged this shared lease. No other activation can have done so,
     /// because it would have changed the id.</summary>
-    public readonly bool MayBeProlongedOnlyHere =>
-        Id.IsOfGroup && (IsGrantedHere || HasLoadedHolders) && MayLastUntil > Deadline;
-
-    /// <summary>Whether the lease and all its holders were read from the store, and not yet claimed.</summary>
-    public readonly bool IsRecoveredWithHolders => HasLoadedHolders && Origin == LeaseOrigin.Recovered;
+    public readonly bool MayBeProlongedOnlyHere => Id.IsOfGroup && KnowsAllHolders && MayLastUntil > Deadline;
 
     /// <summary>Whether the store may still have the lease under its <see cref="Former"/> id.</summary>
     public readonly bool IsBeingRenamed => !Former.IsNone;
 
-    public readonly bool MayBeJoined => IsHeld && !MayHaveEnded;
+    public readonly bool MayBeJoined => IsHeld && !Knowledge.IsClosed;
 
     /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
     public readonly int UnsharedEpoch => this switch
     {
-        { Origin: LeaseOrigin.GrantedInProcess } or { Epoch: 0 } => 0,
+        { State: LeaseState.Private } or { Epoch: 0 } => 0,
         { IsGrantedHere: false } => StoreEffect.NoEpoch,
         _ => Epoch,
     };
@@ -150,18 +153,10 @@ internal struct Lease
     /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
 
-    /// <summary>Whether a migrated lease that is missing from the store expired there early. The activation that
-    /// granted it has stopped, and a release through any other instance would have raised the fencing
-    /// counter.</summary>
-    public readonly bool IsMigratedAndUnreleased(FencingToken fence) =>
-        Origin == LeaseOrigin.Migrated && fence.Value <= Fence;
+    public readonly bool IsInEpochOf(RestoredLease found) => found.TokenBlock == Epoch;
 
     /// <summary>Whether enough of the lease is left to serve a holder without a store call.</summary>
     public readonly bool NearlyCovers(TimeSpan ttl, TimeSpan now) => !IsBeingRenamed && Left(now) >= ttl * 2 / 3;
-
-    /// <summary>Whether a refusal shows that the store has lost this adopted lease, which has not ended.</summary>
-    public readonly bool WasLostByStore(in StoreRefusal refusal) => refusal.Kind == StoreRefusalKind.Absent
-        && (refusal.Fence.Value == 0 || IsMigratedAndUnreleased(refusal.Fence));
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
@@ -242,6 +237,8 @@ internal struct Lease
         };
     }
 
+    public void On(LeaseEvent change) => Knowledge = Knowledge.After(change);
+
     /// <summary>Lets the next extension shorten a shared lease. The store does that only while it changes the id, so a
     /// call that arrives late cannot undo a later extension.</summary>
     public void BeginShortening(TimeSpan ttl, Moment now)
@@ -257,9 +254,7 @@ internal struct Lease
     /// <param name="left">How much longer those holders may rely on the lease.</param>
     public void OnRestoredElsewhere(TimeSpan left, TimeSpan now)
     {
-        Origin = LeaseOrigin.Migrated;
-        MayBeLost = true;
-        HasLoadedHolders = false;
+        On(LeaseEvent.RestoredElsewhere);
         RestoreFor(left, now);
     }
 
@@ -275,14 +270,17 @@ internal struct Lease
 
     /// <summary>Continues from the stored form of this exclusive lease, which another activation has changed.</summary>
     /// <param name="knowsAllHolds">Whether that activation has only claimed it.</param>
-    public void OnReloaded(in Lease found, bool knowsAllHolds) => this = found with
+    public void OnReloaded(in Lease found, bool knowsAllHolds)
     {
-        Origin = Origin == LeaseOrigin.Recovered ? Origin : knowsAllHolds ? LeaseOrigin.Claimed : LeaseOrigin.Migrated,
-        GrantedAt = GrantedAt,
-        Deadline = Later(Deadline, found.Deadline),
-        MayLastUntil = MayLastUntil,
-        MayBeLost = MayBeLost,
-    };
+        var known = Knowledge.After(knowsAllHolds ? LeaseEvent.ClaimedElsewhere : LeaseEvent.ChangedElsewhere);
+        this = found with
+        {
+            Knowledge = found.Knowledge.IsClosed ? known.After(LeaseEvent.MayHaveEnded) : known,
+            GrantedAt = GrantedAt,
+            Deadline = Later(Deadline, found.Deadline),
+            MayLastUntil = MayLastUntil,
+        };
+    }
 
     /// <summary>Takes over the remaining time that a load has found, after another activation extended the lease.
     /// </summary>
@@ -296,13 +294,11 @@ internal struct Lease
     /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
-        Origin = IsUnclaimed ? LeaseOrigin.Claimed : Origin;
+        On(LeaseEvent.Extended);
         Former = default;
         IsShortening = false;
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
-        MayHaveEnded = false;
-        MayBeLost = false;
         Epoch += Epoch > 0 ? effect.MoreTokens : 0;
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.LastToken.Value);
         StoredFence = Math.Max(Math.Max(StoredFence, fence.Value), effect.LastToken.Value);

@@ -37,8 +37,11 @@ internal static class HolderRecovery
 
         // A replica that was promoted may have missed the last writes.
         var unknownFor = found.MayHaveEnded ? found.Left : commit.UnknownFor - elapsed;
-        lease.HasLoadedHolders = unknownFor <= TimeSpan.Zero;
-        if (!lease.HasLoadedHolders)
+        if (unknownFor <= TimeSpan.Zero)
+        {
+            lease.On(LeaseEvent.AllHoldersLoaded);
+        }
+        else
         {
             holders.ExpectUnknown(lease, Earlier(lease.Deadline, Drift.GrantorDeadline(now, unknownFor)));
             holders.LacksOnlyReaders = commit.LacksOnlyReaders && !found.MayHaveEnded;

@@ -73,7 +73,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public void Complete(ref Lease lease, ref Holders holders, bool withHolds)
     {
         var exported = Left.Lease!;
-        lease.Origin = LeaseOrigin.Migrated;
+        lease.On(LeaseEvent.HandedOver);
         lease.GrantedAt = At - Left.HeldFor;
         if (holders.Only is { } only)
         {
@@ -81,7 +81,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             return;
         }
 
-        if (lease.HasLoadedHolders)
+        if (lease.KnowsAllHolders)
         {
             CompleteLoaded(ref holders);
             return;

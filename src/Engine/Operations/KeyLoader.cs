@@ -4,9 +4,8 @@ namespace LockActors.Engine;
 /// wait for a later one.</summary>
 /// <remarks>Writing a new key's lease before any load saves a round trip, and is safe because the write fails if
 /// another lease exists. Grain storage cannot do so, because it needs the ETag from a read.</remarks>
-/// <param name="isDurable">Whether the store may have state of the key.</param>
 /// <param name="mayWriteFirst">Whether the store allows a lease to be written before the first load.</param>
-internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
+internal struct KeyLoader(bool mayWriteFirst)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
@@ -15,11 +14,8 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <summary>The state of the previous activation, until the first load has completed.</summary>
     public MigrationState? Migration { get; private set; }
 
-    /// <summary>Whether the key has yet to be loaded for the first time.</summary>
-    public bool AwaitsFirstLoad { get; private set; } = isDurable;
-
     /// <summary>Whether the next lease may be written before the first load.</summary>
-    public bool MayWriteFirst { get; private set; } = isDurable && mayWriteFirst;
+    public bool MayWriteFirst { get; private set; } = mayWriteFirst;
 
     /// <summary>When the first load may be repeated after a failure.</summary>
     public TimeSpan RetryAt { get; private set; } = LongAgo;
@@ -30,7 +26,7 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <summary>Whether the first load is needed: a request waits for it, or an earlier lease may have to be removed.
     /// </summary>
     public readonly bool NeedsFirstLoad(in WaiterQueue queue, in StaleLeases stale, TimeSpan now) =>
-        AwaitsFirstLoad && (queue.Count > 0 || stale.Count > 0 || Migration?.MayHaveLeftALease(now) == true);
+        queue.Count > 0 || stale.Count > 0 || Migration?.MayHaveLeftALease(now) == true;
 
     public void RequireLoadBeforeWrite() => MayWriteFirst = false;
 
@@ -56,7 +52,7 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
     /// <summary>Saves the state of the previous activation until the first load has completed.</summary>
     public void OnMigrated(LeftKey left, TimeSpan now)
     {
-        Migration = AwaitsFirstLoad ? new(left, now) : null;
+        Migration = new(left, now);
         RequireLoadBeforeWrite();
     }
 
@@ -68,14 +64,11 @@ internal struct KeyLoader(bool isDurable, bool mayWriteFirst)
         return new() { Verb = StoreVerb.Load };
     }
 
-    public void SkipFirstLoad() => AwaitsFirstLoad = false;
-
     /// <returns>The state of the previous activation, or null if the key did not migrate.</returns>
-    public MigrationState? CompleteFirstLoad()
+    public MigrationState? TakeMigration()
     {
         var migration = Migration;
         Migration = null;
-        AwaitsFirstLoad = false;
         return migration;
     }
 }

@@ -152,8 +152,9 @@ internal struct PendingRenewals
     }
 
     /// <summary>Answers all calls except re-entries, because another instance has ended the lease.</summary>
-    /// <returns>The re-entries, which are no longer holds of the holder.</returns>
-    public RenewalRequest[] OnLeaseEndedElsewhere(ref Lease lease, Holder holder, Decision decision)
+    /// <returns>The re-entries, which are no longer holds of the holder, and whether a renewal was among the calls.
+    /// </returns>
+    public (RenewalRequest[] Reentries, bool HadRenewal) OnLeaseEndedElsewhere(Holder holder, Decision decision)
     {
         var asked = _calls.Take(all: true);
         var reentries = Array.FindAll(
@@ -168,8 +169,6 @@ internal struct PendingRenewals
             holder.Drop(each.Request);
         }
 
-        // A holder that still renews has lost its lock, and that is reported here.
-        lease.HasEndedElsewhere = !Array.Exists(asked, static each => !each.Holder.IsNone && each.Request.IsNone);
-        return reentries;
+        return (reentries, Array.Exists(asked, static each => !each.Holder.IsNone && each.Request.IsNone));
     }
 }

@@ -212,7 +212,7 @@ public sealed class VerificationTests : GrainAndStandby
         var stale = default(StaleLeases);
         stale.Add(new(Some.Lease(1), Key.Now, Guarded: false));
 
-        Assert.True(new KeyLoader(isDurable: true, mayWriteFirst: true).NeedsFirstLoad(default, stale, Key.Now));
+        Assert.True(new KeyLoader(mayWriteFirst: true).NeedsFirstLoad(default, stale, Key.Now));
     }
 
     [Theory]
@@ -220,7 +220,7 @@ public sealed class VerificationTests : GrainAndStandby
     [InlineData(false)]
     public void Write_AfterALoadHasBegunOrTheKeyHasMigrated_WaitsForTheLoad(bool hasMigrated)
     {
-        var loader = new KeyLoader(isDurable: true, mayWriteFirst: true);
+        var loader = new KeyLoader(mayWriteFirst: true);
         if (hasMigrated)
         {
             loader.OnMigrated(Grain.Leave(), Key.Now);
@@ -234,13 +234,13 @@ public sealed class VerificationTests : GrainAndStandby
     }
 
     [Fact]
-    public void Migration_WithoutADurableStore_KeepsNoStateForALoad()
+    public void Migration_WithoutADurableStore_NeedsNoLoad()
     {
-        var loader = new KeyLoader(isDurable: false, mayWriteFirst: true);
+        var machine = new LockMachine(LockLimits.Default);
 
-        loader.OnMigrated(Grain.Leave(), Key.Now);
+        machine.TakeOver(new() { Waiting = [Request(1)] }, Grain.Moment);
 
-        Assert.Null(loader.Migration);
+        Assert.False(machine.NeedsRestore);
     }
 
     private static bool GrantsAtOnce(Rig rig)

@@ -1,0 +1,48 @@
+namespace LockActors.Engine;
+
+/// <summary>What a reply of the store shows about the lease in memory.</summary>
+internal enum EvidenceKind : byte
+{
+    /// <summary>A load shows nothing that needs a reaction.</summary>
+    None,
+
+    /// <summary>The claim of a shared lease was refused, because its previous owner has issued a later token.</summary>
+    LaterToken,
+
+    /// <summary>The claim of a shared lease was refused, because its previous owner has extended it.</summary>
+    LaterExpiry,
+
+    /// <summary>An extension was refused for another lease, or for another epoch of this one.</summary>
+    OtherLease,
+
+    /// <summary>An extension was refused, and the key is free.</summary>
+    NoLease,
+
+    /// <summary>A verification has not found the lease.</summary>
+    NotVerified,
+
+    /// <summary>A load has found what another activation made of the lease: other holders, an upgrade, or the read lock
+    /// of an upgrade that was undone.</summary>
+    Successor,
+
+    /// <summary>A load has found the lease of a scope in another epoch, or after a refused extension.</summary>
+    OtherHolds,
+
+    /// <summary>A load has found a shared lease under the id that it had before this machine claimed it.</summary>
+    EarlierClaim,
+
+    /// <summary>A load shows that a restore was refused for an earlier lease, which has ended.</summary>
+    OutdatedLease,
+
+    /// <summary>A load shows that the lease for which a restore was refused has gone.</summary>
+    ObstacleGone,
+
+    /// <summary>A load has found no other reason for a refused extension than that the lease is gone.</summary>
+    GoneAtExtension,
+
+    /// <summary>A load has found no other reason for a failed verification than that the lease is gone.</summary>
+    GoneAtVerification,
+
+    /// <summary>A load lacks the lease, which is still held after the reaction to any other evidence.</summary>
+    Missing,
+}

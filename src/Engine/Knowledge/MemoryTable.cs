@@ -1,0 +1,30 @@
+using static LockActors.Engine.Assertion;
+using static LockActors.Engine.LeaseKind;
+
+namespace LockActors.Engine;
+
+/// <summary>Says which answers a machine may give from memory. Its memory is a cache of the store, so any other answer
+/// asks the store first. docs/internals/STANDBYS.md shows the same table.</summary>
+internal static class MemoryTable
+{
+    public static bool Allows(Assertion assertion, Situation situation) => (assertion, situation) switch
+    {
+        (HolderIsUnchanged, { CanLoad: false } or { State: LeaseState.Private }) => true,
+
+        (LockIsTaken, { IsUnclaimed: false } and ({ CanLoad: false } or { IsOwned: false })) => true,
+        (LockIsTaken, { IsOwned: true, Kind: Cached or Shared or SharedWithPartialJournal }) => true,
+
+        (HolderHasLostItsLock, { IsUnclaimed: false } or { Kind: Shared or SharedWithPartialJournal }) => true,
+        (HolderHasLostItsLock, { State: LeaseState.Inherited, Kind: SharedWithJournal }) => true,
+
+        (ScopeHasNoOtherHold, { Kind: not ScopeWithJournal }) => true,
+
+        (UnknownLeaseIsNotHeld or LateRequestHoldsNothing or UnknownRequestHoldsNothing, { CanLoad: false }) => true,
+        (UnknownRequestHoldsNothing, { Mode: not StoreMode.SiloWithJournals, State: not LeaseState.Unloaded }) => true,
+        (UnknownScopeHoldsNothing, { Mode: not StoreMode.SiloWithJournals }) => true,
+
+        (ExpiredReaderIsNoWriter, { Mode: StoreMode.InMemory }) => true,
+
+        _ => false,
+    };
+}

@@ -1,0 +1,275 @@
+namespace LockActors.Engine;
+
+/// <summary>Reconciling memory with the store. <see cref="LeaseComparer"/> names what a reply shows,
+/// <see cref="ReplyTable"/> chooses the reaction, and the methods here carry it out.</summary>
+public sealed partial class LockMachine
+{
+    /// <summary>Handles any load but the first.</summary>
+    private void Reconcile(RestoredLease[] leases, FencingToken fence)
+    {
+        var refused = _loader.TakeRefused();
+        if (_lease.IsHeld)
+        {
+            var comparer = new LeaseComparer(_lease, leases, fence, refused)
+            {
+                Service = Service,
+                Store = _store,
+                Ended = Ended,
+            };
+            React(Recorder is { } recorder ? comparer.OfShared(recorder) : comparer.OfExclusive(Scope is not null));
+        }
+        else if (refused != StoreCallPurpose.None && Array.Find(leases, IsOfThisService) is { } other
+            && (RecordsHolders || !other.Lease.IsOfGroup) && IsOfAnotherProcess(other))
+        {
+            StartAgainFrom(other, fence);
+        }
+        else if (refused == StoreCallPurpose.Remove && Array.Exists(leases, HasScope))
+        {
+            // The lease that was refused has no hold left, so a waiter may replace it.
+            _pause.PollNow();
+            BackOffIfRepeated();
+        }
+    }
+
+    /// <returns>What was done.</returns>
+    private Reaction React(in Evidence evidence)
+    {
+        var reaction = ReplyTable.ReactionTo(evidence, Situation);
+        var found = evidence.Found!;
+        switch (reaction)
+        {
+            case Reaction.Rewrite:
+                _renewals.RewriteLease();
+                break;
+            case Reaction.Load:
+                _loader.Explain(
+                    evidence.Kind == EvidenceKind.NotVerified ? StoreCallPurpose.Verify : StoreCallPurpose.Renew);
+                break;
+            case Reaction.TakeToken:
+                TakeToken(evidence.Fence);
+                break;
+            case Reaction.ExpectUnknownHolders:
+                _lease.Deadline = Drift.GrantorDeadline(Now, evidence.HeldFor);
+                ExpectUnknownHolders();
+                break;
+            case Reaction.RepeatClaim:
+                RepeatClaim(found);
+                break;
+            case Reaction.RemoveOutdated:
+                _staleLeases.Clear(found.Lease);
+                _staleLeases.Add(new(found.Lease, Now + _limits.MaxTtl, Guarded: false));
+                break;
+            case Reaction.ReloadHolds:
+                ReloadScope(found, evidence.Fence);
+                break;
+            case Reaction.Adopt:
+                StartAgainFrom(found.Lease.IsOfGroup || !IsOver(found) ? found : null, evidence.Fence);
+                break;
+            case Reaction.Forget:
+                ForgetSharedLease();
+                break;
+            case Reaction.End:
+                EndAll(EndReason.Lost);
+                break;
+            case Reaction.EndAndRetry:
+                EndAndRetryReentries();
+                break;
+            case Reaction.Lose:
+                LoseLease();
+                break;
+        }
+
+        return reaction;
+    }
+
+    /// <summary>Gives the readers that have not been answered the later token that the previous owner issued.</summary>
+    private void TakeToken(FencingToken token)
+    {
+        _lease.Token = token;
+        _lease.Fence = token.Value;
+        _tokens.RaiseTo(token.Value);
+        foreach (var holder in _holders.Known.Where(holder => !holder.HasValidity && _holders.Mode == LockMode.Shared))
+        {
+            holder.Token = token;
+        }
+    }
+
+    /// <summary>Claims a shared lease again, because the store has gone back to before this activation's claim.
+    /// </summary>
+    private void RepeatClaim(RestoredLease found)
+    {
+        _lease.Former = found.Lease;
+        _renewals.RewriteLease();
+        if (_lease.MayBeLost && !found.MayHaveEnded)
+        {
+            // Another activation has restored the lease, and may renew its holders until the claim arrives.
+            ExpectUnknownHolders();
+        }
+    }
+
+    private void ExpectUnknownHolders()
+    {
+        _holders.ExpectUnknown(_lease, _lease.Deadline);
+        ReopenUncertainExpiries();
+    }
+
+    /// <summary>Counts the holders that have expired here as unknown, if the journal may lack their renewals.
+    /// </summary>
+    private void ReopenUncertainExpiries()
+    {
+        if (RecordsHolders && !_holders.KnowsLimitedShares)
+        {
+            Ended?.ReopenExpiredHoldersOf(_lease.Id);
+        }
+    }
+
+    /// <summary>Continues from the stored holds of a scope, and runs the unanswered calls again.</summary>
+    private void ReloadScope(RestoredLease found, FencingToken fence)
+    {
+        var scope = Scope!;
+        var holder = _holders.Only!;
+        var epoch = _lease.Epoch;
+        var promised = _lease.Left(Now);
+        var lacksReentry = _lease.IsReentered && !found.IsReentered;
+        if (found.TokenBlock == epoch)
+        {
+            BackOffIfRepeated();
+        }
+
+        var calls = _renewals.TakeAll();
+        var knownIn = _lease.MayBeLost ? Math.Max(epoch, found.TokenBlock) : epoch;
+        var isHeld = scope.Load(
+            found, holder, holder.MayHaveMoreRequests ? null : (holder.Requests, knownIn), Ended, ConfirmDeadline);
+        _lease.OnReloaded(new(found, fence, _limits, _store.Since, At), knowsAllHolds: scope.IsGranter);
+        _tokens.RaiseTo(_lease.Fence);
+        holder.Token = found.Token;
+        holder.Confirmed |= found.TokenBlock > epoch;
+        SetValidity(holder, holder.Ttl, _lease.CountedFrom, _lease.Ttl);
+        _deferred.SetHoldsLeft(isHeld ? holder.Count : 0);
+        if (!isHeld)
+        {
+            End(holder, EndReason.Released);
+        }
+        else if (_lease.MayBeLost)
+        {
+            _lease.RestoreFor(promised, Now);
+            _renewals.RewriteLease();
+            if (lacksReentry)
+            {
+                scope.OnReentryLost();
+            }
+        }
+
+        ApplyEarlyHolderCalls();
+        foreach (var call in calls.Where(static call => !call.Holder.IsNone))
+        {
+            if (isHeld)
+            {
+                RunAgain(call);
+            }
+            else
+            {
+                RunAgainAfterLoad(call);
+            }
+        }
+    }
+
+    /// <summary>Treats a refusal that no change explains as a failure of the store, unless it is the first in a row.
+    /// The masters of a quorum can differ within an epoch, which the next write mends.</summary>
+    private void BackOffIfRepeated()
+    {
+        if (_store.Refusals > 1)
+        {
+            _store.Retry.Wait(Now);
+            _renewals.OnFailed(_decision);
+        }
+    }
+
+    private void ForgetSharedLease()
+    {
+        foreach (var holder in _holders.Known.Where(_ => _lease.HasRunOut(Now)))
+        {
+            PresumeExpiry(holder);
+        }
+
+        StartAgainFrom(null, default);
+    }
+
+    /// <summary>Ends an exclusive lease that another instance has ended. A scope that was re-entering it had released
+    /// it, so its request is a new one, and gets a new token.</summary>
+    private void EndAndRetryReentries()
+    {
+        var holder = _holders.Only!;
+        var (reentries, hadRenewal) = _renewals.OnLeaseEndedElsewhere(holder, _decision);
+
+        // A holder that still renews has lost its lock, and that is reported here.
+        RemoveHolder(holder, EndReason.Lost, isReportedElsewhere: !hadRenewal);
+        EndLease(EndReason.Lost);
+        foreach (var each in reentries)
+        {
+            RunAgain(each);
+        }
+    }
+
+    /// <summary>Replaces what is known here with the stored lease, if any, and runs the unanswered calls again.
+    /// </summary>
+    private void StartAgainFrom(RestoredLease? found, FencingToken fence)
+    {
+        UndoJoins(isFailure: false);
+        var calls = _renewals.TakeAll();
+        var granted = Array.FindAll(calls, each => _holders.Find(each.Holder) is { HasValidity: true });
+        var claimedAs = _lease is { IsUnclaimed: true, Id.IsOfGroup: true } && found is { Lease.IsOfGroup: true }
+            ? _lease.Id
+            : default;
+        var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
+        var wasRestorer = _lease.IsRestoredHere;
+        ForgetLease();
+
+        // The holds of a superseded lease would get its old token. It blocks the key like the lease of another client.
+        if (found is not null && !_tokens.IsSuperseded(found))
+        {
+            _pause.OnOutsideEnded();
+            Adopt(found, fence, _store.Since);
+            if (mayBeLostUntil > Now && _holders.AreSeveral)
+            {
+                // Another activation may have restored the lease from memory that lacks the holders known here.
+                _lease.OnRestoredElsewhere(Earlier(mayBeLostUntil - Now, _limits.MaxTtl), Now);
+                ExpectUnknownHolders();
+                _renewals.RewriteLease();
+            }
+            else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })
+            {
+                // A former owner may have restored the lease, and left it to this activation since.
+                _lease.On(LeaseEvent.HandedOver);
+            }
+
+            // A minority of a quorum may have accepted the last claim.
+            _lease.Id = claimedAs.IsNone || claimedAs == found.Lease ? _lease.Id : claimedAs;
+            ApplyEarlyHolderCalls();
+        }
+
+        // A request that was granted once must not get a second lease.
+        foreach (var each in granted.Where(each => !each.Request.IsNone && _holders.Find(each.Request) is null))
+        {
+            NoteEnded(each.Request, default, EndReason.Lost);
+        }
+
+        foreach (var each in calls.Where(static each => !each.Holder.IsNone))
+        {
+            RunAgain(each);
+        }
+    }
+
+    private void RunAgain(in RenewalRequest call)
+    {
+        if (call.Reentry is { } acquire)
+        {
+            var request = acquire.Request with { Caller = call.Caller ?? acquire.Request.Caller };
+            AcquireLoaded(call.Call, acquire with { Request = request });
+        }
+        else
+        {
+            RenewHere(call);
+        }
+    }
+}

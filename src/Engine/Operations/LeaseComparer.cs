@@ -1,0 +1,127 @@
+namespace LockActors.Engine;
+
+/// <summary>Compares the lease in memory with a reply of the store, and names the <see cref="Evidence"/>. It changes
+/// nothing and decides nothing, which is left to <see cref="ReplyTable"/>.</summary>
+/// <param name="lease">The lease in memory.</param>
+/// <param name="stored">The leases that a load has found.</param>
+/// <param name="fence">The fencing counter that it has found.</param>
+/// <param name="refused">The call whose refusal the load is to explain, or none.</param>
+internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, FencingToken fence, StoreCallPurpose refused)
+{
+    /// <summary>How many refusals in a row a restore survives.</summary>
+    private const int MostRefusedRestores = 2;
+
+    public required uint Service { get; init; }
+
+    public required PendingStoreCall Store { get; init; }
+
+    public required EndedRequests? Ended { get; init; }
+
+    private bool FollowsExtension => refused == StoreCallPurpose.Renew;
+
+    private bool FollowsRestore => FollowsExtension && lease.MayBeLost && Store.Refusals <= MostRefusedRestores;
+
+    private Evidence Gone => new(EvidenceKind.GoneAtExtension, fence, ShowsEnd(lease, fence));
+
+    public static Evidence OfRefusedExtension(in Lease lease, in StoreEffect extension, in StoreRefusal refusal)
+    {
+        var kind = refusal.ShowsLaterToken(extension) ? EvidenceKind.LaterToken
+            : refusal.ShowsLaterExtension(extension) ? EvidenceKind.LaterExpiry
+            : refusal.ShowsOtherLease() ? EvidenceKind.OtherLease
+            : EvidenceKind.NoLease;
+        return new(kind, refusal.Fence, ShowsEnd(lease, refusal.Fence)) { HeldFor = refusal.HeldFor };
+    }
+
+    /// <summary>An unclaimed lease has ended if the store has another one, or still has its fencing counter.</summary>
+    public static Evidence OfRefusedVerification(in Lease lease, in StoreRefusal refusal)
+    {
+        var hasOther = refusal.Kind != StoreRefusalKind.Absent;
+        return new(EvidenceKind.NotVerified, refusal.Fence, lease.State switch
+        {
+            LeaseState.Recovered => hasOther || refusal.Fence.Value != 0,
+            LeaseState.Inherited => hasOther || ShowsEndOfInherited(lease, refusal.Fence),
+            _ => ShowsEnd(lease, refusal.Fence),
+        });
+    }
+
+    public static Evidence OfMissing(in Lease lease, FencingToken fence) => new(
+        EvidenceKind.Missing,
+        fence,
+        lease.State == LeaseState.Inherited ? ShowsEndOfInherited(lease, fence) : ShowsEnd(lease, fence));
+
+    public Evidence OfExclusive(bool hasScope)
+    {
+        if (FollowsRestore && OfRefusedRestore() is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        if (FollowsExtension && Array.Find(stored, IsUndoneUpgrade) is { } readers)
+        {
+            return Found(EvidenceKind.Successor, readers);
+        }
+
+        if (hasScope && Find(each => each == lease.Id) is { } found
+            && (FollowsExtension || !lease.IsInEpochOf(found) || found.Token > lease.Token))
+        {
+            return Found(EvidenceKind.OtherHolds, found);
+        }
+
+        return FollowsExtension ? Gone : default;
+    }
+
+    public Evidence OfShared(HolderRecorder recorder)
+    {
+        if (FollowsRestore && OfRefusedRestore() is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        if (Find(each => each.IsIn(lease.Id)) is { } upgraded && (FollowsExtension || upgraded.Lease != lease.Former))
+        {
+            return Found(EvidenceKind.Successor, upgraded);
+        }
+
+        var found = Find(each => each.IsSameGroup(lease.Id));
+        return (found, refused) switch
+        {
+            ({ }, _) when recorder.IsChangedElsewhere(found, lease) => Found(EvidenceKind.Successor, found),
+            ({ Journal: not null }, _) when !lease.IsStoredAs(found.Lease) => Found(EvidenceKind.EarlierClaim, found),
+            (_, StoreCallPurpose.Verify) => new(EvidenceKind.GoneAtVerification),
+            (null, StoreCallPurpose.Renew) => Gone,
+            (_, StoreCallPurpose.Renew) => new(EvidenceKind.GoneAtExtension),
+            _ => default,
+        };
+    }
+
+    /// <summary>Whether a fencing counter shows that another instance has ended a lease. That instance raises the
+    /// counter if the lease was written here, and otherwise just keeps it.</summary>
+    private static bool ShowsEnd(in Lease lease, FencingToken fence) =>
+        lease.State == LeaseState.Recovered ? fence >= lease.Token : fence.Value > lease.StoredFence;
+
+    /// <summary>The activation that granted an inherited lease has stopped, and a release through any other instance
+    /// raises the fencing counter.</summary>
+    private static bool ShowsEndOfInherited(in Lease lease, FencingToken fence) => fence.Value > lease.Fence;
+
+    private Evidence? OfRefusedRestore() =>
+        stored is [] && Store.HasMetOtherLease ? new(EvidenceKind.ObstacleGone)
+        : Array.Find(stored, IsOutdated) is { } outdated ? Found(EvidenceKind.OutdatedLease, outdated)
+        : null;
+
+    /// <summary>Whether a standby has restored a lease that ended before the one in memory began.</summary>
+    private bool IsOutdated(RestoredLease found) => found.Token < lease.Token
+        && (IsReadLockOfWriter(found) || Ended?.ReasonOf(found.Lease).IsReleaseOrRevoke() == true);
+
+    /// <summary>Whether the activation that wrote this upgrade has undone it, because its caller had left. That raises
+    /// the fencing counter to the upgrade's token, which an outdated lease cannot have.</summary>
+    private bool IsUndoneUpgrade(RestoredLease found) =>
+        !lease.IsGrantedHere && IsReadLockOfWriter(found) && fence >= lease.Token;
+
+    private bool IsReadLockOfWriter(RestoredLease found) =>
+        found.Lease.IsOfGroup && found.Lease.Service == Service && lease.Id.IsIn(found.Lease);
+
+    private RestoredLease? Find(Predicate<LeaseId> matches) =>
+        Array.Find(stored, each => matches(each.Lease) && each.Left > TimeSpan.Zero);
+
+    private Evidence Found(EvidenceKind kind, RestoredLease found) => new(kind, fence) { Found = found };
+}
