@@ -258,6 +258,20 @@ public sealed partial class ScriptTests : IAsyncLifetime
         Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(Second, MissingLeasePolicy.Place)).Answer);
     }
 
+    /// <summary>If it stayed without its record, a catch-up would take it for the key of another program.</summary>
+    [RedisFact]
+    public async Task Revoke_OnAMasterThatMissedTheRenameOfASharedLease_RemovesItUnderItsEarlierId()
+    {
+        var shared = First with { Lease = LeaseId.FromBits(Guid.Parse("0123456789abcdef0001000000000000")) };
+        await PlaceAsync(shared);
+
+        var renamed = LeaseId.FromBits(Guid.Parse("0123456789abcdef0002000000000000"));
+        await RunAsync(_commands.Revoke(Key, shared with { Lease = renamed }));
+
+        Assert.False(await _plain.KeyExistsAsync("lock:script"));
+        Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(shared, MissingLeasePolicy.Place)).Answer);
+    }
+
     [RedisFact]
     public async Task Revoke_WhereALaterLeaseIs_LeavesItsRecordAlone()
     {

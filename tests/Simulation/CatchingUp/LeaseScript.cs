@@ -93,7 +93,8 @@ internal static class LeaseScript
 
     private static MasterResultCode Revoke(LockKeys keys, Command command)
     {
-        var answer = Remove(keys, command);
+        var isRenamed = keys.Has(command.Lease) && keys.HasFirstToken(command.Token);
+        var answer = Remove(keys, isRenamed ? command with { Lease = keys.Value } : command);
         if (answer == MasterResultCode.Done || keys.HasFirstToken(command.Token)
             || (keys.IsFree && keys.Counter <= command.Token))
         {

@@ -11,7 +11,10 @@ local function revoke(lock, fence, wait_queue, lease, first, retention, channel)
   local is_described = lease_verbs().first_token(known) == tonumber(first)
   local is_shared = string.sub(lease, SHARED_SUFFIX_AT) == 'SHARED_SUFFIX'
   if channel == '' then
-    reply = remove(lock, nil, lease, ANY, ANY, ANY_EPOCH)
+    -- A master of a quorum may have missed the rename of a shared lease, which keeps the first 16 digits of its id.
+    local renamed = is_shared and is_described and type(held) == 'string'
+      and string.match(held, '^' .. string.sub(lease, 1, 16) .. '%x+SHARED_SUFFIX$')
+    reply = remove(lock, nil, renamed or lease, ANY, ANY, ANY_EPOCH)
   elseif not is_shared then
     reply = pass_on(lock, wait_queue, lease, ANY, channel)
   else
