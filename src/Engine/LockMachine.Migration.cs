@@ -102,6 +102,7 @@ public sealed partial class LockMachine
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
+        lease = ConsultsStore && migration?.Succeeds(lease, fence, Now) == true ? null : lease;
         var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
         lease ??= migration?.LeaseAt(Now);
         if (lease?.Left > TimeSpan.Zero && !IsOver(lease))

@@ -44,6 +44,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
         MayBeLost || (found is null && fence <= Left.Fence);
 
+    /// <summary>Whether the store has gone back to before the exported lease, and has an earlier one instead.</summary>
+    public bool Succeeds(RestoredLease? found, FencingToken fence, TimeSpan now) =>
+        found is not null && LeaseAt(now) is { } exported && fence < exported.Token
+        && !(found.Lease.IsOfGroup && exported.Lease.IsSameGroup(found.Lease));
+
     /// <summary>The exported lease with its remaining time, for a store that has lost it.</summary>
     public RestoredLease? LeaseAt(TimeSpan now) =>
         Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;
