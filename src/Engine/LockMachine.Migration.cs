@@ -116,7 +116,7 @@ public sealed partial class LockMachine
             if (Scope is not null && migration.Left.Holds.Count > 0)
             {
                 // The holds were loaded a moment ago, so one of them is left.
-                Scope.Load(lease!, _holders.Only!, (migration.Left.Holds, held.TokenBlock), Ended, ConfirmDeadline);
+                Scope.Load(lease!, _holders.Only!, (migration.Left.Holds, Epoch.Of(held)), Ended, ConfirmDeadline);
             }
 
             migration.MarkDoneHolds(_holders.Only);

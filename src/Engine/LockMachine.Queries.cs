@@ -111,7 +111,7 @@ public sealed partial class LockMachine
     internal bool IsContradictedBy(RestoredLease[] loaded) =>
         _lease is { IsRestoredHere: true, MayBeLost: false }
         && !Array.Exists(loaded, found =>
-            _lease.IsStoredAs(found.Lease) && (Scope is null || _lease.IsInEpochOf(found)));
+            _lease.IsStoredAs(found.Lease) && (Scope is null || Epoch.Of(found) == _lease.Epoch));
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);

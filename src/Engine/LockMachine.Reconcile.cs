@@ -128,22 +128,22 @@ public sealed partial class LockMachine
     {
         var scope = Scope!;
         var holder = _holders.Only!;
-        var epoch = _lease.Epoch;
+        var (known, stored) = (_lease.Epoch, Epoch.Of(found));
         var promised = _lease.Left(Now);
         var lacksReentry = _lease.IsReentered && !found.IsReentered;
-        if (found.TokenBlock == epoch)
+        if (stored == known)
         {
             BackOffIfRepeated();
         }
 
         var calls = _renewals.TakeAll();
-        var knownIn = _lease.MayBeLost ? Math.Max(epoch, found.TokenBlock) : epoch;
+        var knownIn = _lease.MayBeLost && stored.IsAfter(known) ? stored : known;
         var isHeld = scope.Load(
             found, holder, holder.MayHaveMoreRequests ? null : (holder.Requests, knownIn), Ended, ConfirmDeadline);
         _lease.OnReloaded(new(found, fence, _limits, _store.Since, At), knowsAllHolds: scope.IsGranter);
         _tokens.RaiseTo(_lease.Fence);
         holder.Token = found.Token;
-        holder.Confirmed |= found.TokenBlock > epoch;
+        holder.Confirmed |= stored.IsAfter(known);
         SetValidity(holder, holder.Ttl, _lease.CountedFrom, _lease.Ttl);
         _deferred.SetHoldsLeft(isHeld ? holder.Count : 0);
         if (!isHeld)

@@ -36,7 +36,7 @@ internal static class SnapshotFactory
     /// process.</summary>
     public static LockSnapshot WithOthers(LockSnapshot here, RestoredLease[] others, in Lease own, Moment now)
     {
-        if (others.Length == 0 || own is { Epoch: > 0, IsUnclaimed: false })
+        if (others.Length == 0 || own is { Epoch.Exists: true, IsUnclaimed: false })
         {
             return here;
         }

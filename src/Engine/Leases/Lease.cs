@@ -2,9 +2,6 @@ namespace LockActors.Engine;
 
 /// <summary>The lease as it is in the store: one lease for all holders of the lock. It is a struct, so that a grant
 /// allocates nothing.</summary>
-/// <remarks>The number of reserved tokens serves as the epoch, because the stored formats have no room for another
-/// field. The remaining time cannot show a claim: the lease may have been rewritten, or may have the longest TTL.
-/// </remarks>
 internal struct Lease
 {
     public LeaseId Id;
@@ -18,10 +15,7 @@ internal struct Lease
 
     public FencingToken Token;
     public int TokenBlock;
-
-    /// <summary>The lease's number of tokens in the store, which changes when another activation claims it. It is 0 for
-    /// a shared lease, which gets a new id instead.</summary>
-    public int Epoch;
+    public Epoch Epoch;
 
     /// <summary>The highest fencing token that has been issued under the lease.</summary>
     public long Fence;
@@ -68,7 +62,7 @@ internal struct Lease
         TokenBlock = Id.IsOfGroup ? 1 : placed.TokenBlock;
         Fence = StoredFence = placed.Fence.Value;
         Scope = Id.IsOfGroup ? default : placed.ReentrancyScope;
-        Epoch = Id.IsOfGroup ? 0 : placed.TokenBlock;
+        Epoch = Epoch.Of(Id, placed.TokenBlock);
         Ttl = placed.Ttl;
         GrantedAt = now;
         CountedFrom = askedAt;
@@ -88,7 +82,7 @@ internal struct Lease
         FoundPermits = found.MayHaveEnded ? 0 : found.Permits;
         Knowledge = new(LeaseState.Recovered);
         TokenBlock = Id.IsOfGroup ? 1 : found.TokenBlock;
-        Epoch = Id.IsOfGroup ? 0 : found.TokenBlock;
+        Epoch = Epoch.Of(found);
         Fence = StoredFence = Math.Max(Id.IsOfGroup ? fence.Value : 0, Token.Value + found.TokenBlock - 1);
         Ttl = limits.IsOverlong(found.Left) ? Earlier(found.Left, LockLimits.HighestTtl) : found.Left;
         CountedFrom = askedAt;
@@ -140,10 +134,10 @@ internal struct Lease
     public readonly bool MayBeJoined => IsHeld && !Knowledge.IsClosed;
 
     /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
-    public readonly int UnsharedEpoch => this switch
+    public readonly Epoch UnsharedEpoch => this switch
     {
-        { State: LeaseState.Private } or { Epoch: 0 } => 0,
-        { IsGrantedHere: false } => StoreEffect.NoEpoch,
+        { State: LeaseState.Private } or { Epoch.Exists: false } => Epoch.None,
+        { IsGrantedHere: false } => Epoch.Unmatched,
         _ => Epoch,
     };
 
@@ -152,8 +146,6 @@ internal struct Lease
 
     /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
-
-    public readonly bool IsInEpochOf(RestoredLease found) => found.TokenBlock == Epoch;
 
     /// <summary>Whether enough of the lease is left to serve a holder without a store call.</summary>
     public readonly bool NearlyCovers(TimeSpan ttl, TimeSpan now) => !IsBeingRenamed && Left(now) >= ttl * 2 / 3;
@@ -172,7 +164,7 @@ internal struct Lease
             Lease = waiter.Lease,
             Old = old.Lease,
             OldLeftAtMost = old.LeftAtMost(now),
-            OldEpoch = old.Epoch,
+            OldEpoch = old.Epoch.Tokens,
             KnownHolds = old.KnownHolds,
             LastEnded = lastGivenUp,
             Token = token,
@@ -214,11 +206,10 @@ internal struct Lease
         }
 
         var longest = Later(limits.Longest(), Deadline - now.Monotonic);
-        var epochTokens = IsUnclaimed && Epoch > 0 ? 1 : 0;
+        var epochTokens = IsUnclaimed && Epoch.Exists ? Epoch.Step : 0;
 
         // A claim raises the fencing counter, which shows the previous activation that its lease did not expire early.
-        // It skips the upgrade token that the previous activation can propose, which would look like its own write.
-        var fence = IsUnclaimed && Id.IsOfGroup ? Fence + 2 : Fence;
+        var fence = IsUnclaimed && Id.IsOfGroup ? Fence + Epoch.StepOfSharedClaim : Fence;
         return Verification() with
         {
             Shortens = IsShortening,
@@ -299,7 +290,7 @@ internal struct Lease
         IsShortening = false;
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
-        Epoch += Epoch > 0 ? effect.MoreTokens : 0;
+        Epoch = Epoch.After(effect);
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.LastToken.Value);
         StoredFence = Math.Max(Math.Max(StoredFence, fence.Value), effect.LastToken.Value);
         IsReentered |= effect.IsReentered;
@@ -329,7 +320,7 @@ internal struct Lease
     {
         Lease = Former.IsNone ? Id : Former,
         Token = Token,
-        TokenBlock = Math.Max(Epoch, 1),
+        TokenBlock = Math.Max(Epoch.Tokens, 1),
         Holder = Holder,
         ReentrancyScope = Scope,
         Request = Request,

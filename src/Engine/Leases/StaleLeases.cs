@@ -25,11 +25,11 @@ internal struct StaleLeases
     /// <param name="knownHolds">See <see cref="StoreEffect.KnownHolds"/>.</param>
     public void Add(in Lease lease, bool isOursToRemove, bool hasHolds, RequestId[]? knownHolds)
     {
-        var epoch = hasHolds ? lease.Epoch : 0;
+        var epoch = hasHolds ? lease.Epoch : Epoch.None;
         var entry = isOursToRemove
             ? new Entry(lease.Id, Later(lease.Deadline, lease.MayLastUntil), Guarded: false, epoch)
             {
-                UnsharedEpoch = lease.UnsharedEpoch != 0 ? lease.UnsharedEpoch : epoch,
+                UnsharedEpoch = lease.UnsharedEpoch == Epoch.None ? epoch : lease.UnsharedEpoch,
             }
             : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch);
         Add(entry with { KnownHolds = knownHolds });
@@ -40,7 +40,7 @@ internal struct StaleLeases
         }
         else if (!lease.Former.IsNone)
         {
-            Add(new(lease.Former, lease.Deadline, Guarded: true, lease.Former.IsOfGroup ? 0 : 1));
+            Add(new(lease.Former, lease.Deadline, Guarded: true, lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade));
         }
     }
 
@@ -49,7 +49,7 @@ internal struct StaleLeases
         waiter.Lease,
         Drift.GrantorDeadline(now, waiter.Request.Ttl),
         Guarded: false,
-        waiter.Lease.IsOfGroup ? 0 : waiter.Block));
+        Epoch.Of(waiter.Lease, waiter.Block)));
 
     /// <summary>Records that a released lease may have been extended by a call in flight. A guarded entry keeps its
     /// time, which is used to detect an extension by another activation.</summary>
@@ -64,14 +64,14 @@ internal struct StaleLeases
     /// <summary>Records that an extension in flight has started a new epoch of a released lease.</summary>
     public readonly void OnNewEpoch(StoreEffect extension)
     {
-        if (_entries?.FindIndex(each => each.Lease == extension.Lease && each.Epoch > 0) is >= 0 and var at)
+        if (_entries?.FindIndex(each => each.Lease == extension.Lease && each.Epoch.Exists) is >= 0 and var at)
         {
             var entry = _entries[at];
-            var epoch = extension.OldEpoch + extension.MoreTokens;
+            var epoch = new Epoch(extension.OldEpoch).After(extension);
             _entries[at] = entry with
             {
                 Epoch = epoch,
-                UnsharedEpoch = entry.UnsharedEpoch > 0 ? epoch : entry.UnsharedEpoch,
+                UnsharedEpoch = entry.UnsharedEpoch.Exists ? epoch : entry.UnsharedEpoch,
             };
         }
     }
@@ -100,7 +100,7 @@ internal struct StaleLeases
     /// <summary>Forgets a lease that has ended here if a load found it in another epoch. Another instance has claimed
     /// it for its holder, and the store would refuse its removal.</summary>
     public readonly void ClearIfClaimed(RestoredLease found) => _entries?.RemoveAll(entry =>
-        entry.Epoch > 0 && entry.Lease == found.Lease && entry.Epoch != found.TokenBlock);
+        entry.Epoch.Exists && entry.Lease == found.Lease && entry.Epoch != Epoch.Of(found));
 
     /// <summary>Forgets the leases that have expired in the store.</summary>
     /// <param name="mayBeExtended">Whether an extension is in flight. A released lease may then outlast its deadline,
@@ -121,12 +121,12 @@ internal struct StaleLeases
     /// <param name="Guarded">Whether its holder may have extended it elsewhere. It may then be replaced only if it was
     /// not extended.</param>
     /// <param name="Epoch">See <see cref="StoreEffect.OldEpoch"/>.</param>
-    public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool Guarded, int Epoch = 0)
+    public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool Guarded, Epoch Epoch = default)
     {
         public TimeSpan LeftAtMost(TimeSpan now) => Guarded ? Until - now : Never;
 
         /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
-        public int UnsharedEpoch { get; init; }
+        public Epoch UnsharedEpoch { get; init; }
 
         /// <summary>See <see cref="StoreEffect.KnownHolds"/>.</summary>
         public RequestId[]? KnownHolds { get; init; }
@@ -136,8 +136,8 @@ internal struct StaleLeases
             Verb = StoreVerb.Remove,
             Lease = Lease,
             OldLeftAtMost = LeftAtMost(now),
-            OldEpoch = Epoch,
-            UnsharedEpoch = UnsharedEpoch,
+            OldEpoch = Epoch.Tokens,
+            UnsharedEpoch = UnsharedEpoch.Tokens,
             KnownHolds = KnownHolds,
         };
     }

@@ -188,7 +188,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         if (Left.ConfirmWithin is { } window)
         {
             // If a third activation had received the confirmation, the store would have more time and a later epoch.
-            lease.Epoch = exported.TokenBlock;
+            lease.Epoch = Epoch.Of(exported);
             holder.Confirmed = false;
             lease.Deadline = Earlier(lease.Deadline, At + exported.Left);
             holder.FullDeadline = lease.Deadline;

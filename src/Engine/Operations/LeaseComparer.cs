@@ -62,7 +62,7 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
         }
 
         if (hasScope && Find(each => each == lease.Id) is { } found
-            && (FollowsExtension || !lease.IsInEpochOf(found) || found.Token > lease.Token))
+            && (FollowsExtension || Epoch.Of(found) != lease.Epoch || found.Token > lease.Token))
         {
             return Found(EvidenceKind.OtherHolds, found);
         }

@@ -25,8 +25,8 @@ internal sealed class EndedRequests
     /// granted it may have renewed it.</summary>
     public LeaseId LastLease { get; set; }
 
-    /// <summary>The epoch of <see cref="LastLease"/>, or 0 if it was released or revoked.</summary>
-    public int LastEpoch { get; set; }
+    /// <summary>The epoch of <see cref="LastLease"/>, or none if it was released or revoked.</summary>
+    public Epoch LastEpoch { get; set; }
 
     /// <summary><see cref="LastLease"/> if it was released or revoked, otherwise none.</summary>
     public LeaseId LastGivenUp => ReasonOf(LastLease).IsReleaseOrRevoke() ? LastLease : default;

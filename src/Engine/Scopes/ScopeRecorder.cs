@@ -8,11 +8,6 @@ namespace LockActors.Engine;
 /// <param name="lease">The exclusive lease.</param>
 internal sealed class ScopeRecorder(LeaseId lease)
 {
-    /// <summary>How far the first re-entry at another activation than the granting one advances the epoch. A claim
-    /// advances it by one. So the granting activation can tell without a journal that it still knows all holds.
-    /// </summary>
-    private const int ReentryStride = 256;
-
     /// <summary>How many ended holds stay in the journal, so that a late call of theirs does not enter again.</summary>
     private const int EndedHoldsKept = 32;
 
@@ -48,8 +43,8 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>Whether every hold is written to the store.</summary>
     public bool HasJournal { get; private set; }
 
-    /// <summary>The epoch in which the last hold that is known here was released, or 0.</summary>
-    public int ReleasedIn { get; set; }
+    /// <summary>The epoch in which the last hold that is known here was released, or none.</summary>
+    public Epoch ReleasedIn { get; set; }
 
     /// <summary>Whether the store has removed the lease, so that it had no other hold.</summary>
     public bool IsRemoved { get; set; }
@@ -133,7 +128,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         _unconfirmed.FindIndex(hold => hold.Until <= now) is >= 0 and var at ? _unconfirmed[at].Request : null;
 
     /// <summary>Makes an extension depend on the lease's epoch, and adds the changes of the holds to it.</summary>
-    public StoreEffect Continue(in StoreEffect extension, int epoch, Holder holder, TimeSpan now)
+    public StoreEffect Continue(in StoreEffect extension, Epoch epoch, Holder holder, TimeSpan now)
     {
         _awaitsAcknowledgement = HasUnwritten;
         _hasChanges = false;
@@ -142,16 +137,16 @@ internal sealed class ScopeRecorder(LeaseId lease)
         var strides = _hasReentered && !_hasAnnouncedReentry && !IsGranter;
         var write = extension with
         {
-            MoreTokens = strides ? ReentryStride : _awaitsAcknowledgement ? 1 : extension.MoreTokens,
+            MoreTokens = strides ? Epoch.StepOfForeignReentry : _awaitsAcknowledgement ? Epoch.Step : extension.MoreTokens,
             IsReentered = extension.IsReentered || _hasReentered,
         };
         return AddHolds(write, epoch, holder, now);
     }
 
     /// <summary>Makes a write depend on the lease's epoch, and adds the journal of the holds to it.</summary>
-    public StoreEffect AddHolds(in StoreEffect write, int epoch, Holder holder, TimeSpan now) => write with
+    public StoreEffect AddHolds(in StoreEffect write, Epoch epoch, Holder holder, TimeSpan now) => write with
     {
-        OldEpoch = epoch,
+        OldEpoch = epoch.Tokens,
         KnownHolds = KnownHolds(holder),
         Journal = HasJournal ? ScopeJournal.Write(StatesOf(holder), write, now) : write.Journal,
     };
@@ -159,7 +154,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     public void OnWritten(in StoreEffect write)
     {
         _awaitsAcknowledgement = false;
-        _hasAnnouncedReentry |= IsGranter ? write.IsReentered : write.MoreTokens == ReentryStride;
+        _hasAnnouncedReentry |= IsGranter ? write.IsReentered : write.MoreTokens == Epoch.StepOfForeignReentry;
         _unwritten.RemoveRange(0, _unwrittenInWrite);
         RetireEnded(Math.Max(0, _endedInWrite - EndedHoldsKept));
         _endedInWrite = 0;
@@ -174,15 +169,15 @@ internal sealed class ScopeRecorder(LeaseId lease)
     public bool Load(
         RestoredLease found,
         Holder holder,
-        (IEnumerable<RequestId> Holds, int Epoch)? remembered,
+        (IEnumerable<RequestId> Holds, Epoch Epoch)? remembered,
         EndedRequests? outcomes,
         TimeSpan confirmBy)
     {
         var journal = ScopeJournal.Read(found);
         var holds = ScopeJournal.HoldsOf(found);
-        var isChanged = !(found.TokenBlock <= remembered?.Epoch);
+        var isChanged = remembered is null || Epoch.Of(found).IsAfter(remembered.Value.Epoch);
         var trustsMemory = remembered is { Epoch: var epoch }
-            && (!isChanged || (journal is null && MissesNoHold(epoch, found.TokenBlock)));
+            && (!isChanged || (journal is null && MissesNoHold(epoch, Epoch.Of(found))));
         foreach (var request in trustsMemory ? remembered!.Value.Holds.Except(_unwritten) : [])
         {
             var state = !isChanged && IsUnconfirmed(request) ? HoldState.Unconfirmed : HoldState.Held;
@@ -212,11 +207,11 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>Whether the holds of the stored lease have all ended, here or according to its journal.</summary>
     public bool HaveAllEnded(RestoredLease found, EndedRequests? outcomes) => ScopeJournal.HoldsOf(found) is { } holds
         ? holds.All(hold => hold.Value == HoldState.Ended || HasEndedHere(hold.Key, outcomes))
-        : outcomes?.LastGivenUp == lease || (ReleasedIn > 0 && MissesNoHold(ReleasedIn, found.TokenBlock));
+        : outcomes?.LastGivenUp == lease || (ReleasedIn.Exists && MissesNoHold(ReleasedIn, Epoch.Of(found)));
 
     /// <summary>Whether no other activation can have added a hold between two epochs.</summary>
-    private bool MissesNoHold(int known, int stored) =>
-        stored <= known || (IsGranter && !_hasWithdrawn && stored - known < ReentryStride);
+    private bool MissesNoHold(Epoch known, Epoch stored) =>
+        !stored.IsAfter(known) || (IsGranter && !_hasWithdrawn && !stored.MayFollowReentrySince(known));
 
     private bool HasEndedHere(RequestId request, EndedRequests? outcomes) =>
         HasEnded(request) || _endedEarlier.Contains(request)
@@ -240,7 +235,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         _grantedHold = default;
         _endedInWrite = 0;
         _unwrittenInWrite = 0;
-        ReleasedIn = 0;
+        ReleasedIn = Epoch.None;
         _hasChanges = _awaitsAcknowledgement = _hasReentered = _hasAnnouncedReentry = IsRemoved = false;
     }
 

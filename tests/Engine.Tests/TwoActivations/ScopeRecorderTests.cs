@@ -155,7 +155,7 @@ public sealed class ScopeRecorderTests
     [InlineData("E1")]
     [InlineData(null)]
     public void Load_WithoutAnyHoldLeft_SaysSo(string? journal) =>
-        Assert.False(_scope.Load(Stored(epoch: 1, journal), _holder, ([], 1), outcomes: null, At(0)));
+        Assert.False(_scope.Load(Stored(epoch: 1, journal), _holder, ([], new(1)), outcomes: null, At(0)));
 
     [Theory]
     [InlineData("E1 H2", true)]
@@ -182,7 +182,7 @@ public sealed class ScopeRecorderTests
         }
 
         _scope.OnEnded(Some.Request(1), EndReason.Released);
-        _scope.ReleasedIn = releasedIn;
+        _scope.ReleasedIn = new(releasedIn);
 
         Assert.Equal(haveEnded, _scope.HaveAllEnded(Stored(storedEpoch, journal: null), outcomes: null));
     }
@@ -280,11 +280,11 @@ public sealed class ScopeRecorderTests
     private StoreEffect Write(bool isReentered = false)
     {
         StoreEffect extension = new() { Lease = Lease, MoreTokens = TokensOfExtension, IsReentered = isReentered };
-        var write = _scope.Continue(extension, epoch: 1, _holder, At(0));
+        var write = _scope.Continue(extension, new Epoch(1), _holder, At(0));
         _scope.OnWritten(write);
         return write;
     }
 
     private bool Load(RestoredLease found, int? rememberedEpoch = null, EndedRequests? outcomes = null) => _scope.Load(
-        found, _holder, rememberedEpoch is { } epoch ? (_holder.Requests, epoch) : null, outcomes, confirmBy: At(60));
+        found, _holder, rememberedEpoch is { } epoch ? (_holder.Requests, new(epoch)) : null, outcomes, At(60));
 }
