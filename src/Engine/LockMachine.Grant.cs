@@ -112,7 +112,7 @@ public sealed partial class LockMachine
             _holders.Permits.CheckedLimit = asked.Limit;
             var holder = Admit(winner, _store.Since);
             OnLeaseWritten(effect);
-            if ((winner.IsListedAsUnconfirmed || winner.ConfirmsItsHold(_limits, Now)) && !holder.Confirmed)
+            if (holder.Grant.IsProvisional && (winner.IsListedAsUnconfirmed || winner.ConfirmsItsHold(_limits, Now)))
             {
                 Scope?.AwaitConfirmation(winner.Id, ConfirmDeadlineFor(winner.Delay));
                 if (!winner.Request.AlwaysConfirms)
@@ -411,11 +411,12 @@ public sealed partial class LockMachine
     private Holder Admit(Waiter waiter, TimeSpan servedAt)
     {
         var token = _holders.NextToken(ref _lease, ref _tokens, At);
-        var holder = _holders.Admit(waiter, _lease, token, Earlier(_lease.Deadline, ConfirmDeadlineFor(waiter.Delay)));
+        var deadline = Earlier(_lease.Deadline, ConfirmDeadlineFor(waiter.Delay));
+        var grant = GrantState.For(waiter, IsProvisional(waiter, servedAt), deadline);
+        var holder = _holders.Admit(waiter, _lease, token, grant);
         holder.GrantedAt = Now;
         holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
         holder.HasAskedBefore = HasAskedBefore(waiter, servedAt);
-        holder.Confirmed = !IsProvisional(waiter, servedAt);
         _presumedExpiries?.Confirm(_decision, Now);
         _presumedExpiries = null;
         _decision.Note(LockEventKind.Granted, waiter.Request, Now - waiter.Since, token);
@@ -484,13 +485,13 @@ public sealed partial class LockMachine
     /// <summary>Repeats a grant without a change, and without a promise: its confirmation asks the store.</summary>
     private void GrantProvisionally(in RenewalRequest asked, Holder holder)
     {
-        var delay = asked.Reentry?.Delay ?? holder.Delay;
+        var delay = asked.Reentry?.Delay ?? holder.Grant.Delay;
         if (delay.IsSlow)
         {
             RestartConfirmWindow(asked.Request, holder, delay);
         }
 
-        if (!holder.HasValidity || Scope?.HasUnwritten == true || (delay.IsSlow && holder.HasShortRecord))
+        if (!holder.HasValidity || Scope?.HasUnwritten == true || (delay.IsSlow && holder.Grant.HasShortRecord))
         {
             _renewals.Add(asked with { ConfirmWindow = RecordsHolders ? delay.ConfirmWindow(_limits, Now) : null });
             return;
@@ -504,12 +505,7 @@ public sealed partial class LockMachine
     /// from a repeated call has used up the window for that call.</summary>
     private void RestartConfirmWindow(RequestId request, Holder holder, CallerDelay delay)
     {
-        if (!holder.Confirmed)
-        {
-            holder.Delay = delay;
-            holder.Deadline = Later(holder.Deadline, Earlier(holder.FullDeadline, ConfirmDeadlineFor(delay)));
-        }
-
+        holder.Grant.RestartConfirmWindow(delay, ConfirmDeadlineFor(delay));
         if (Scope?.IsUnconfirmed(request) == true)
         {
             Scope.AwaitConfirmation(request, ConfirmDeadlineFor(delay));

@@ -241,7 +241,7 @@ public sealed partial class LockMachine
         }
         else
         {
-            holder.Confirm();
+            holder.Grant.Confirm();
             Scope?.Confirm(waiter.Id);
             ExtendValidity(waiter, holder);
         }

@@ -34,7 +34,7 @@ public sealed partial class LockMachine
     /// <summary>Whether a grant is being written, or has yet to be confirmed.</summary>
     internal bool HasPendingGrant =>
         _granting is not null || Scope?.HasUnconfirmed == true
-        || _holders.Known.Any(static holder => holder.AwaitsConfirmation);
+        || _holders.Known.Any(static holder => holder.Grant.AwaitsConfirmation);
 
     /// <summary>Whether the write in flight grants a lock or a hold, confirms one, or claims a loaded lease. Any other
     /// only keeps what this machine has written before.</summary>

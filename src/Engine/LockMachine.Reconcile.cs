@@ -143,7 +143,11 @@ public sealed partial class LockMachine
         _lease.OnReloaded(new(found, fence, _limits, _store.Since, At), knowsAllHolds: scope.IsGranter);
         _tokens.RaiseTo(_lease.Fence);
         holder.Token = found.Token;
-        holder.Confirmed |= stored.IsAfter(known);
+        if (stored.IsAfter(known))
+        {
+            holder.Grant.OnServedElsewhere();
+        }
+
         SetValidity(holder, holder.Ttl, _lease.CountedFrom, _lease.Ttl);
         _deferred.SetHoldsLeft(isHeld ? holder.Count : 0);
         if (!isHeld)

@@ -39,9 +39,9 @@ internal static class DecisionExtensions
             Ttl = Earlier(holder.Ttl, limits.MaxTtl),
             CountedFrom = holder.CountedFrom,
             ValidFor = Earlier(
-                holder.Confirmed && !isProvisional ? holder.ValidFor : Earlier(limits.ConfirmWindow, holder.ValidFor),
-                limits.MaxTtl),
-            Confirmed = !holder.AwaitsConfirmation && !isProvisional,
+                Earlier(holder.ValidFor, limits.MaxTtl),
+                holder.Grant.IsProvisional || isProvisional ? limits.ConfirmWindow : Never),
+            Confirmed = !holder.Grant.AwaitsConfirmation && !isProvisional,
             NeedsProxyConfirm = isProvisional,
             MayKeep = mayCache,
         });

@@ -18,7 +18,7 @@ internal static class SnapshotFactory
         Ttl = holder.Ttl,
         HeldFor = now - holder.GrantedAt,
         ExpiresIn = holder.Deadline - now,
-        Confirmed = holder.Confirmed,
+        Confirmed = !holder.Grant.IsProvisional,
     };
 
     public static WaiterSnapshot Of(Waiter waiter, int position, TimeSpan now) => new()

@@ -20,6 +20,6 @@ internal readonly record struct HolderRecord(
     HolderName Name,
     bool MixesLimits = false)
 {
-    /// <summary>See <see cref="Holder.HasShortRecord"/>. Any other grant gets most of its TTL.</summary>
+    /// <summary>See <see cref="GrantState.HasShortRecord"/>. Any other grant gets most of its TTL.</summary>
     public bool IsShort => 2 * (Until - GrantedAt) < Ttl;
 }

@@ -14,10 +14,7 @@ internal sealed class Holder
     public ReentrancyScope Scope;
     public FencingToken Token;
     public TimeSpan GrantedAt;
-
-    /// <summary>The call that was answered with the grant. None if no call was open, or once the client has shown that
-    /// it received the grant.</summary>
-    public CallId GrantedTo;
+    public GrantState Grant;
 
     /// <summary>Whether another call of its request may still be in flight, after a wait or a retry.</summary>
     public bool HasAskedBefore = true;
@@ -31,27 +28,12 @@ internal sealed class Holder
 
     public ILeaseLossListener? LossListener;
 
-    public bool Confirmed = true;
-
-    /// <summary>The delay of the call that it was granted for, which lengthens its confirm window.</summary>
-    public CallerDelay Delay;
-
-    /// <summary>Whether the journal has it only for the confirm window, so that its confirmation must be written.
-    /// </summary>
-    public bool HasShortRecord;
-
     /// <summary>The TTL that it was last granted.</summary>
     public TimeSpan Ttl;
 
     /// <summary>The start of the validity in the last reply to this holder.</summary>
     public TimeSpan CountedFrom;
     public TimeSpan ValidFor;
-
-    /// <summary>When its hold expires, so that the lock may be granted to another request.</summary>
-    public TimeSpan Deadline;
-
-    /// <summary>What <see cref="Deadline"/> becomes when the grant is confirmed.</summary>
-    public TimeSpan FullDeadline;
 
     /// <summary>See <see cref="HolderRecord.Until"/>.</summary>
     public TimeSpan RecordedUntil;
@@ -103,10 +85,10 @@ internal sealed class Holder
     public bool IsUpgradeable => Lease.Permits > 1;
 
     /// <summary>Whether this activation or an earlier one has sent the holder a validity.</summary>
-    public bool HasValidity => FullDeadline > TimeSpan.Zero;
+    public bool HasValidity => Grant.FullDeadline > TimeSpan.Zero;
 
-    /// <summary>Whether the grant ends with the confirm window, unless a confirmation takes effect.</summary>
-    public bool AwaitsConfirmation => !Confirmed || HasShortRecord;
+    /// <inheritdoc cref="GrantState.Deadline"/>
+    public TimeSpan Deadline => Grant.Deadline;
 
     /// <summary>Creates the holder that the store has recorded for a lease.</summary>
     public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
@@ -119,7 +101,7 @@ internal sealed class Holder
         Ttl = lease.Ttl,
         GrantedAt = lease.GrantedAt,
         MayHaveMoreRequests = lease.IsReentered,
-        Deadline = until,
+        Grant = GrantState.StoredUntil(until),
     };
 
     /// <summary>Creates a holder of a shared lease from its record.</summary>
@@ -138,10 +120,8 @@ internal sealed class Holder
             Ttl = record.Ttl,
             GrantedAt = record.GrantedAt + clockOffset,
             RecordedUntil = until,
-            HasShortRecord = record.IsShort,
             MixesLimits = record.MixesLimits,
-            Deadline = deadline,
-            FullDeadline = deadline,
+            Grant = GrantState.ValidUntil(deadline) with { HasShortRecord = record.IsShort },
             _done = record.IsDone ? [record.Request] : null,
         };
     }
@@ -190,7 +170,7 @@ internal sealed class Holder
 
     /// <summary>For how long the lease must last for this holder: until its validity ends, and for at least its TTL.
     /// </summary>
-    public TimeSpan Needs(TimeSpan now) => Later(FullDeadline - now, Ttl);
+    public TimeSpan Needs(TimeSpan now) => Later(Grant.FullDeadline - now, Ttl);
 
     public void AddHold(RequestId request)
     {
@@ -217,8 +197,7 @@ internal sealed class Holder
 
     /// <summary>Extends the holder's validity. It never shortens it.</summary>
     /// <param name="ttl">The TTL that was requested.</param>
-    /// <param name="deadline">When the new validity has certainly ended, with clock drift.</param>
-    public void ExtendValidity(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor, TimeSpan deadline)
+    public void ExtendValidity(TimeSpan ttl, TimeSpan countedFrom, TimeSpan validFor)
     {
         Ttl = ttl;
         if (countedFrom + validFor >= CountedFrom + ValidFor)
@@ -226,28 +205,13 @@ internal sealed class Holder
             CountedFrom = countedFrom;
             ValidFor = validFor;
         }
-
-        FullDeadline = Later(deadline, FullDeadline);
-    }
-
-    /// <summary>Records that the client has received the grant.</summary>
-    public void Confirm()
-    {
-        GrantedTo = default;
-        if (!Confirmed)
-        {
-            Confirmed = true;
-            Deadline = Later(FullDeadline, Deadline);
-        }
     }
 
     /// <summary>Turns a reader into the writer, whose validity starts anew.</summary>
     public void OnUpgraded(FencingToken token, RequestId request)
     {
         Token = token;
-        FullDeadline = default;
-        Confirmed = true;
-        HasShortRecord = false;
+        Grant.OnUpgraded();
         HasAskedBefore = true;
         SetHolds(request);
     }
@@ -260,7 +224,6 @@ internal sealed class Holder
     {
         Name = default;
         Scope = default;
-        Delay = default;
         Awaits = null;
         LossListener = null;
         _more = null;
@@ -271,8 +234,6 @@ internal sealed class Holder
         RecordedUntil = default;
         IsUnrecorded = false;
         HasUnsentDoneMark = false;
-        HasShortRecord = false;
         UnprovenLimit = null;
-        FullDeadline = default;
     }
 }

@@ -21,29 +21,28 @@ internal sealed class HolderRecorder
     private HolderJournal? _journal;
     private int _lines;
     private long _version;
-    private bool _awaitsAcknowledgement;
-    private bool _hasUrgentChange;
+    private JournalSync _sync;
+    private ReaderRecording _readerRecording;
 
     /// <summary>Whether the writes since the last acknowledged one have changed more than expiry times.</summary>
     private bool _hasUnacknowledgedChanges;
-    private bool _defersReaders;
 
     /// <summary>Whether the store may or may not list the waiters of a batch, so that only a snapshot can follow.
     /// </summary>
-    private bool _isBatchInDoubt;
+    private bool _isBatchUnacknowledged;
     private ReaderRate _readers = new();
 
     /// <summary>The last version that the store acknowledged, or that was loaded from it.</summary>
     public long StoredVersion { get; private set; }
 
     /// <summary>Whether the store may lack a change that must be written now.</summary>
-    public bool HasUnwritten => _awaitsAcknowledgement || _hasUrgentChange;
+    public bool HasUnwritten => _sync != JournalSync.Stored;
 
     /// <summary>Whether the stored journal may omit readers. If so, a later write must complete it.</summary>
-    public bool IsOpen { get; private set; }
+    public bool IsOpen => _readerRecording != ReaderRecording.Immediate;
 
     /// <summary>Whether a holder may be answered before it is recorded.</summary>
-    public bool Defers(LeaseId holder) => _defersReaders && holder.Permits == 1;
+    public bool Defers(LeaseId holder) => _readerRecording == ReaderRecording.Deferred && holder.Permits == 1;
 
     public void OnReaderJoined(TimeSpan now) => _readers.OnJoined(now);
 
@@ -51,20 +50,23 @@ internal sealed class HolderRecorder
     public void Close()
     {
         _readers = new();
-        _defersReaders = false;
-        _hasUrgentChange |= IsOpen;
+        if (IsOpen)
+        {
+            _readerRecording = ReaderRecording.Announced;
+            _sync |= JournalSync.Changed;
+        }
     }
 
     public void OnChanged(Holder holder)
     {
         _changed.Add(holder);
-        _hasUrgentChange |= !Defers(holder.Lease);
+        RequireWriteOf(holder.Lease);
     }
 
     public void OnEnded(LeaseId lease, EndReason reason)
     {
         _ended.Add((lease, reason));
-        _hasUrgentChange |= !Defers(lease);
+        RequireWriteOf(lease);
     }
 
     public void OnEnded(Holder holder, EndReason reason)
@@ -79,8 +81,12 @@ internal sealed class HolderRecorder
     public void OnWritten(HolderJournal written, TimeSpan now)
     {
         StoredVersion = written.Version;
-        _defersReaders = IsOpen && _readers.IsHot(now);
-        _awaitsAcknowledgement = false;
+        if (IsOpen)
+        {
+            _readerRecording = _readers.IsHot(now) ? ReaderRecording.Deferred : ReaderRecording.Announced;
+        }
+
+        _sync &= ~JournalSync.Unacknowledged;
         _hasUnacknowledgedChanges = false;
         _ended.RemoveRange(0, _endedInJournal);
         _endedInJournal = 0;
@@ -88,13 +94,14 @@ internal sealed class HolderRecorder
 
     /// <summary>Handles a write whose outcome is unknown. One that only renewed is left to its holders to repeat.
     /// If every shared lease repeated it too, those writes would keep a slow store from ever catching up.</summary>
-    public void OnFailed() => _awaitsAcknowledgement = _hasUnacknowledgedChanges;
+    public void OnFailed() =>
+        _sync = _hasUnacknowledgedChanges ? _sync | JournalSync.Unacknowledged : _sync & ~JournalSync.Unacknowledged;
 
     /// <summary>Adds waiters to the write that was just created. They count once <see cref="OnBatchWritten"/> is
     /// called.</summary>
     public HolderJournal Propose(ReadOnlySpan<HolderRecord> waiters)
     {
-        _isBatchInDoubt = true;
+        _isBatchUnacknowledged = true;
         _hasUnacknowledgedChanges = true;
         return _journal!.With(waiters);
     }
@@ -104,7 +111,7 @@ internal sealed class HolderRecorder
     {
         _journal = batch.Journal;
         _lines += batch.Holders.Length + 1;
-        _isBatchInDoubt = false;
+        _isBatchUnacknowledged = false;
     }
 
     /// <summary>Drops the journal. The last ends are kept, in case another activation has taken the lease over and
@@ -113,11 +120,9 @@ internal sealed class HolderRecorder
     {
         _journal = null;
         _changed.Clear();
-        _awaitsAcknowledgement = false;
+        _sync = JournalSync.Stored;
+        _readerRecording = ReaderRecording.Immediate;
         _hasUnacknowledgedChanges = false;
-        _hasUrgentChange = false;
-        _defersReaders = false;
-        IsOpen = false;
     }
 
     /// <summary>Continues from a journal that was loaded.</summary>
@@ -162,7 +167,7 @@ internal sealed class HolderRecorder
         in Lease lease, in Holders holders, ReadOnlySpan<RenewalRequest> renewals, TimeSpan ttl, TimeSpan now)
     {
         _hasUnacknowledgedChanges |=
-            _changed.Count + _ended.Count > 0 || _hasUrgentChange || IsOpen || lease.IsShortening;
+            _changed.Count + _ended.Count > 0 || (_sync & JournalSync.Changed) != 0 || IsOpen || lease.IsShortening;
         foreach (ref readonly var renewal in renewals)
         {
             _hasUnacknowledgedChanges |= renewal.Holder.IsNone || !renewal.Request.IsNone;
@@ -176,7 +181,7 @@ internal sealed class HolderRecorder
 
         var changes = _changed.Count + _ended.Count - _endedInJournal;
         var spare = Math.Min(SpareWrites * changes, MaxSpareLines);
-        if (!lease.Former.IsNone || _isBatchInDoubt || _lines + changes > (2 * holders.Count) + spare)
+        if (!lease.Former.IsNone || _isBatchUnacknowledged || _lines + changes > (2 * holders.Count) + spare)
         {
             _journal = null;
         }
@@ -187,8 +192,12 @@ internal sealed class HolderRecorder
 
         // A placeholder that covers upgradeable readers too must not be prolonged.
         var lacksOnlyReaders = !hasPermits && holders.KnowsLimitedShares;
-        IsOpen = lacksOnlyReaders && _readers.IsHot(now);
-        _defersReaders &= IsOpen;
+        _readerRecording = (lacksOnlyReaders && _readers.IsHot(now), _readerRecording) switch
+        {
+            (false, _) => ReaderRecording.Immediate,
+            (true, ReaderRecording.Immediate) => ReaderRecording.Announced,
+            _ => _readerRecording,
+        };
         var unknownFor = IsOpen ? ttl : Later(holders.Unknown?.Deadline - now ?? default, TimeSpan.Zero);
         var commit = new JournalCommit(now, ttl, holders.Limits.Current, unknownFor, lease.Id, ++_version)
         {
@@ -196,6 +205,8 @@ internal sealed class HolderRecorder
         };
         return Append(records, ended, commit, formerVersion: lease.IsUnclaimed ? StoredVersion : _version);
     }
+
+    private void RequireWriteOf(LeaseId holder) => _sync |= Defers(holder) ? JournalSync.Stored : JournalSync.Changed;
 
     private HolderJournal Append(
         ReadOnlySpan<HolderRecord> holders, ReadOnlySpan<LeaseId> ended, in JournalCommit commit, long formerVersion)
@@ -208,10 +219,9 @@ internal sealed class HolderRecorder
         }
 
         _changed.Clear();
-        _hasUrgentChange = false;
-        _isBatchInDoubt = false;
+        _isBatchUnacknowledged = false;
         _endedInJournal = _ended.Count;
-        _awaitsAcknowledgement = true;
+        _sync = JournalSync.Unacknowledged;
         return _journal;
     }
 }

@@ -86,9 +86,8 @@ internal struct Holders()
     public readonly LockMode ModeOf(Holder holder) =>
         Mode == LockMode.Shared && holder.IsUpgradeable ? LockMode.Upgradeable : Mode;
 
-    /// <summary>Makes a waiter a holder, with a provisional deadline until its validity is known. The holder object of
-    /// the previous grant is reused.</summary>
-    public Holder Admit(Waiter waiter, in Lease lease, FencingToken token, TimeSpan deadline)
+    /// <summary>Makes a waiter a holder. The holder object of the previous grant is reused.</summary>
+    public Holder Admit(Waiter waiter, in Lease lease, FencingToken token, in GrantState grant)
     {
         var holder = _spare ?? new Holder();
         var request = waiter.Request;
@@ -98,13 +97,11 @@ internal struct Holders()
         holder.Token = token;
         holder.Name = request.Holder;
         holder.Scope = request.ReentrancyScope;
-        holder.GrantedTo = waiter.Call;
-        holder.Delay = waiter.Delay;
+        holder.Grant = grant;
         holder.ApiKeyName = request.ApiKeyName;
         holder.TraceId = request.TraceId;
         holder.Silo = request.CallerSilo;
         holder.Ttl = request.Ttl;
-        holder.Deadline = deadline;
         holder.MixesLimits = request.MixesLimits;
         Limits.OnAdmitting(request);
         holder.IsOfThisProcess = request.IsInProcess;

@@ -307,7 +307,7 @@ internal struct Lease
         OldLeftAtMost = Deadline - now,
         Token = token,
         TokenBlock = 1,
-        Ttl = Later(waiter.Request.Ttl, Earlier(Left(now), reader.FullDeadline - now)),
+        Ttl = Later(waiter.Request.Ttl, Earlier(Left(now), reader.Grant.FullDeadline - now)),
         Holder = reader.Name,
         ReentrancyScope = reader.Scope,
 

@@ -40,7 +40,8 @@ internal struct StaleLeases
         }
         else if (!lease.Former.IsNone)
         {
-            Add(new(lease.Former, lease.Deadline, Guarded: true, lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade));
+            var formerEpoch = lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade;
+            Add(new(lease.Former, lease.Deadline, Guarded: true, formerEpoch));
         }
     }
 

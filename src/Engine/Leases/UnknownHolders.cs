@@ -44,8 +44,7 @@ internal static class UnknownHolders
             Lease = asked.Holder,
             Token = lease.Token,
             GrantedAt = lease.GrantedAt,
-            Deadline = holders.Unknown!.Deadline,
-            FullDeadline = holders.Unknown.Deadline,
+            Grant = GrantState.ValidUntil(holders.Unknown!.Deadline),
             RecordedUntil = holders.Unknown.Deadline,
             UnprovenLimit = asked.Resume?.Limit,
         });
@@ -60,7 +59,7 @@ internal static class UnknownHolders
             if (holder.UnprovenLimit is { } limit && (isSemaphore || holder.IsUpgradeable)
                 && holders.Exceed(lease, limit, 0))
             {
-                holders.Unknown!.Deadline = Later(holders.Unknown.Deadline, holder.Deadline);
+                holders.Unknown!.Grant = GrantState.StoredUntil(Later(holders.Unknown.Deadline, holder.Deadline));
                 return holder;
             }
         }

@@ -12,7 +12,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         Lease = lease.Describe(now),
         Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
         DoneHolds = holders.Only?.DoneRequests,
-        ConfirmWithin = holders.Only is { Confirmed: false } silent ? silent.Deadline - now : null,
+        ConfirmWithin = holders.Only is { Grant.IsProvisional: true } silent ? silent.Deadline - now : null,
         Readers = holders.AreSeveral ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
         OtherReadersFor = holders.Unknown?.Deadline - now ?? default,
         Keeper = cacheOwner,
@@ -113,11 +113,14 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
                 Silo = each.HolderSilo,
                 Scope = each.ReentrancyScope,
                 GrantedAt = At - each.HeldFor,
-                Confirmed = each.ConfirmWithin is null,
-                FullDeadline = full,
+                Grant = GrantState.ValidUntil(full),
                 RecordedUntil = full,
-                Deadline = each.ConfirmWithin is { } window ? Earlier(full, At + window) : full,
             };
+            if (each.ConfirmWithin is { } window)
+            {
+                holder.Grant.AwaitConfirmation(At + window);
+            }
+
             holder.SetHolds(each.Request);
             if (each.IsDone)
             {
@@ -151,8 +154,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             holder.Silo = each.HolderSilo;
             if (each.ConfirmWithin is { } window)
             {
-                holder.Confirmed = false;
-                holder.Deadline = Earlier(holder.Deadline, At + window);
+                holder.Grant.AwaitConfirmation(At + window);
                 holders.NoteDue(holder.Deadline);
             }
         }
@@ -166,8 +168,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         Holder = holder.Name,
         ReentrancyScope = holder.Scope,
         HeldFor = now - holder.GrantedAt,
-        Left = holder.FullDeadline - now,
-        ConfirmWithin = holder.Confirmed ? null : holder.Deadline - now,
+        Left = holder.Grant.FullDeadline - now,
+        ConfirmWithin = holder.Grant.IsProvisional ? holder.Deadline - now : null,
         IsDone = holder.IsDone,
         TraceId = holder.TraceId,
         HolderSilo = holder.Silo,
@@ -189,10 +191,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         {
             // If a third activation had received the confirmation, the store would have more time and a later epoch.
             lease.Epoch = Epoch.Of(exported);
-            holder.Confirmed = false;
             lease.Deadline = Earlier(lease.Deadline, At + exported.Left);
-            holder.FullDeadline = lease.Deadline;
-            holder.Deadline = Earlier(lease.Deadline, At + window);
+            holder.Grant = GrantState.ValidUntil(lease.Deadline);
+            holder.Grant.AwaitConfirmation(At + window);
         }
     }
 }

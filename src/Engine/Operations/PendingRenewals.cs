@@ -118,7 +118,7 @@ internal struct PendingRenewals
     {
         // After this extension the store may keep the lease beyond the confirm window, so a disconnect no longer
         // shortens the grant.
-        holders.Only?.GrantedTo = default;
+        holders.Only?.Grant.ForgetAnsweredCall();
         _calls.MarkAsked();
         var joining = next?.Request is { Limit: > 0 } request && holders.CountsPermits
             && holders.Permits.HasRoomFor(request) ? request : null;

@@ -26,8 +26,8 @@ internal sealed class Waiter
     /// epoch.</summary>
     public int Block;
 
-    /// <summary>For how long the store records it as a shared holder: its TTL, or only the confirm window (see
-    /// <see cref="Holder.HasShortRecord"/>).</summary>
+    /// <summary>For how long the store records it as a shared holder: its TTL, or only the confirm window.
+    /// </summary>
     public TimeSpan FirstValidity;
 
     /// <summary>The latest caller of the request, which is notified of a grant if no call is open.</summary>

@@ -17,7 +17,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     private readonly List<RequestId> _ended = [];
     private readonly Queue<RequestId> _endedEarlier = new();
-    private readonly List<(RequestId Request, TimeSpan Until)> _unconfirmed = [];
+    private readonly ProvisionalHolds _provisional = new();
 
     /// <summary>The holds that the store has yet to acknowledge, and whose callers have not been answered.</summary>
     private readonly List<RequestId> _unwritten = [];
@@ -27,10 +27,8 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     private int _endedInWrite;
     private int _unwrittenInWrite;
-    private bool _hasChanges;
-    private bool _awaitsAcknowledgement;
-    private bool _hasReentered;
-    private bool _hasAnnouncedReentry;
+    private JournalSync _sync;
+    private ReentryRecording _reentry;
 
     /// <summary>Whether a hold was withdrawn, which another activation may have confirmed.</summary>
     private bool _hasWithdrawn;
@@ -50,12 +48,12 @@ internal sealed class ScopeRecorder(LeaseId lease)
     public bool IsRemoved { get; set; }
 
     /// <summary>Whether the store may lack a change of the holds.</summary>
-    public bool HasUnwritten => _hasChanges || _awaitsAcknowledgement;
+    public bool HasUnwritten => _sync != JournalSync.Stored;
 
-    public bool HasUnconfirmed => _unconfirmed.Count > 0;
+    public bool HasUnconfirmed => _provisional.Any;
 
-    /// <summary>When the next unconfirmed hold is withdrawn.</summary>
-    public TimeSpan NextDue => HasUnconfirmed ? _unconfirmed.Min(static hold => hold.Until) : Never;
+    /// <inheritdoc cref="ProvisionalHolds.NextDue"/>
+    public TimeSpan NextDue => _provisional.NextDue;
 
     /// <summary>Creates the recorder of a lease that was granted here.</summary>
     public static ScopeRecorder OfGrant(in StoreEffect grant, bool hasJournal) =>
@@ -63,7 +61,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     public bool HasEnded(RequestId request) => _ended.Contains(request);
 
-    public bool IsUnconfirmed(RequestId request) => _unconfirmed.Exists(hold => hold.Request == request);
+    public bool IsUnconfirmed(RequestId request) => _provisional.Contains(request);
 
     /// <summary>The holds that a write may drop from a journal, or null without one. See
     /// <see cref="StoreEffect.KnownHolds"/>.</summary>
@@ -74,18 +72,18 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     public void OnReentered(RequestId request)
     {
-        _hasReentered = true;
-        if (HasJournal || !_hasAnnouncedReentry)
+        _reentry = _reentry == ReentryRecording.None ? ReentryRecording.Pending : _reentry;
+        if (HasJournal || _reentry == ReentryRecording.Pending)
         {
-            _hasChanges = true;
+            RequireWrite();
             _unwritten.Add(request);
         }
     }
 
     public void OnEnded(RequestId request, EndReason reason)
     {
-        _unconfirmed.RemoveAll(hold => hold.Request == request);
-        _hasChanges |= HasJournal;
+        _provisional.Remove(each => each == request);
+        RequireWrite(HasJournal);
         _hasWithdrawn |= reason == EndReason.Expired;
         if (HasJournal && HolderRecorder.IsFinal(reason) && !HasEnded(request))
         {
@@ -99,14 +97,14 @@ internal sealed class ScopeRecorder(LeaseId lease)
     public void OnDataLoss(in Lease held)
     {
         Confirm(request: null);
-        _hasChanges |= HasJournal && held.IsReentered;
+        RequireWrite(HasJournal && held.IsReentered);
     }
 
     /// <summary>Makes the next write announce a re-entry that the store has lost.</summary>
     public void OnReentryLost()
     {
-        _hasReentered = true;
-        _hasChanges = true;
+        _reentry = ReentryRecording.Pending;
+        RequireWrite();
     }
 
     /// <summary>Makes a hold provisional, or gives it a new confirm window.</summary>
@@ -114,31 +112,32 @@ internal sealed class ScopeRecorder(LeaseId lease)
     {
         if (HasJournal)
         {
-            _unconfirmed.RemoveAll(hold => hold.Request == request);
-            _unconfirmed.Add((request, until));
+            _provisional.Add(request, until);
         }
     }
 
     /// <param name="request">The hold to confirm, or null for all.</param>
     public void Confirm(RequestId? request) =>
-        _hasChanges |= _unconfirmed.RemoveAll(hold => request is null || hold.Request == request) > 0;
+        RequireWrite(_provisional.Remove(each => request is null || each == request));
 
-    /// <summary>Finds an unconfirmed hold whose window has ended.</summary>
-    public RequestId? FindExpired(TimeSpan now) =>
-        _unconfirmed.FindIndex(hold => hold.Until <= now) is >= 0 and var at ? _unconfirmed[at].Request : null;
+    /// <inheritdoc cref="ProvisionalHolds.FindExpired"/>
+    public RequestId? FindExpired(TimeSpan now) => _provisional.FindExpired(now);
 
     /// <summary>Makes an extension depend on the lease's epoch, and adds the changes of the holds to it.</summary>
     public StoreEffect Continue(in StoreEffect extension, Epoch epoch, Holder holder, TimeSpan now)
     {
-        _awaitsAcknowledgement = HasUnwritten;
-        _hasChanges = false;
+        _sync = HasUnwritten ? JournalSync.Unacknowledged : JournalSync.Stored;
         _endedInWrite = _ended.Count;
         _unwrittenInWrite = _unwritten.Count;
-        var strides = _hasReentered && !_hasAnnouncedReentry && !IsGranter;
         var write = extension with
         {
-            MoreTokens = strides ? Epoch.StepOfForeignReentry : _awaitsAcknowledgement ? Epoch.Step : extension.MoreTokens,
-            IsReentered = extension.IsReentered || _hasReentered,
+            MoreTokens = this switch
+            {
+                { _reentry: ReentryRecording.Pending, IsGranter: false } => Epoch.StepOfForeignReentry,
+                { HasUnwritten: true } => Epoch.Step,
+                _ => extension.MoreTokens,
+            },
+            IsReentered = extension.IsReentered || _reentry != ReentryRecording.None,
         };
         return AddHolds(write, epoch, holder, now);
     }
@@ -153,8 +152,12 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     public void OnWritten(in StoreEffect write)
     {
-        _awaitsAcknowledgement = false;
-        _hasAnnouncedReentry |= IsGranter ? write.IsReentered : write.MoreTokens == Epoch.StepOfForeignReentry;
+        _sync &= ~JournalSync.Unacknowledged;
+        if (IsGranter ? write.IsReentered : write.MoreTokens == Epoch.StepOfForeignReentry)
+        {
+            _reentry = ReentryRecording.Stored;
+        }
+
         _unwritten.RemoveRange(0, _unwrittenInWrite);
         RetireEnded(Math.Max(0, _endedInWrite - EndedHoldsKept));
         _endedInWrite = 0;
@@ -190,7 +193,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         holder.MayHaveMoreRequests = holds is null && !trustsMemory;
         if (holder.MayHaveMoreRequests)
         {
-            _unconfirmed.Clear();
+            _provisional.Remove(static _ => true);
             holder.SetHolds(found.Request);
             return true;
         }
@@ -200,7 +203,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
             holds!.Advance(request, HoldState.Ended);
         }
 
-        _hasChanges = HasJournal && (journal is null || holds?.SequenceEqual(journal) != true);
+        RequireWrite(HasJournal && (journal is null || holds?.SequenceEqual(journal) != true));
         return Assign(holds ?? [], holder, confirmBy);
     }
 
@@ -208,6 +211,8 @@ internal sealed class ScopeRecorder(LeaseId lease)
     public bool HaveAllEnded(RestoredLease found, EndedRequests? outcomes) => ScopeJournal.HoldsOf(found) is { } holds
         ? holds.All(hold => hold.Value == HoldState.Ended || HasEndedHere(hold.Key, outcomes))
         : outcomes?.LastGivenUp == lease || (ReleasedIn.Exists && MissesNoHold(ReleasedIn, Epoch.Of(found)));
+
+    private void RequireWrite(bool hasChanged = true) => _sync |= hasChanged ? JournalSync.Changed : JournalSync.Stored;
 
     /// <summary>Whether no other activation can have added a hold between two epochs.</summary>
     private bool MissesNoHold(Epoch known, Epoch stored) =>
@@ -236,7 +241,9 @@ internal sealed class ScopeRecorder(LeaseId lease)
         _endedInWrite = 0;
         _unwrittenInWrite = 0;
         ReleasedIn = Epoch.None;
-        _hasChanges = _awaitsAcknowledgement = _hasReentered = _hasAnnouncedReentry = IsRemoved = false;
+        IsRemoved = false;
+        _sync = JournalSync.Stored;
+        _reentry = ReentryRecording.None;
     }
 
     private bool Assign(OrderedDictionary<RequestId, HoldState> holds, Holder holder, TimeSpan confirmBy)
@@ -248,7 +255,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         holder.SetHolds(left.Length > 0 ? left : [ended.LastOrDefault()]);
         Array.ForEach(done, holder.MarkDone);
 
-        _unconfirmed.RemoveAll(hold => holds.GetValueOrDefault(hold.Request, HoldState.Ended) != HoldState.Unconfirmed);
+        _provisional.Remove(each => holds.GetValueOrDefault(each, HoldState.Ended) != HoldState.Unconfirmed);
         foreach (var request in left.Where(each => holds[each] == HoldState.Unconfirmed && !IsUnconfirmed(each)))
         {
             AwaitConfirmation(request, confirmBy);
