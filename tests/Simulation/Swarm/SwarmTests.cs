@@ -17,6 +17,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
 
         // In such a store, a standby lets a request wait for the permit that the paused grain has written for it.
         (541, Rule.NoOrphanedLease),
+
+        // A release is repeated at another activation, which cannot know that the first attempt has succeeded.
+        (224, Rule.ReleaseSucceeds),
     ];
 
     [Theory]
