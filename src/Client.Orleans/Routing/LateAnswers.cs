@@ -8,13 +8,30 @@ internal sealed class LateAnswers(TimeProvider time)
 {
     /// <summary>The longest time for which a detour is suspended. A silo that hangs beside a busy one must still be
     /// avoided while its callers wait.</summary>
-    public static readonly TimeSpan LongestDoubt = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan MaxDetourSuspension = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan Silence = SilenceProbe.Steps * SilenceProbe.Step;
 
     private readonly Lock _gate = new();
     private TimeSpan _lastAt = TimeSpan.MinValue;
-    private TimeSpan? _doubtsSince;
+    private bool _isSilent;
+
+    /// <summary>When late answers first met the present silence; null if they have not.</summary>
+    private TimeSpan? _suspendedSince;
+
+    /// <summary>Whether calls should go to their grains, although a survey has found a silence. That is so while late
+    /// answers arrive, but only once in each silence.</summary>
+    public bool SuspendDetours
+    {
+        get
+        {
+            lock (_gate)
+            {
+                var now = time.Monotonic();
+                return AreArriving(now) && now < _suspendedSince + MaxDetourSuspension;
+            }
+        }
+    }
 
     /// <summary>Records the answer to a call that went to its grain. It counts if it has taken as long as it takes to
     /// find a silo silent.</summary>
@@ -24,20 +41,31 @@ internal sealed class LateAnswers(TimeProvider time)
         {
             var now = time.Monotonic();
             _lastAt = now - sent > LockRequest.OverdueAfter + Silence ? now : _lastAt;
+            UpdateSuspension(now);
         }
     }
 
-    /// <summary>Whether calls should go to their grains, although a survey has found a silence. That is so while late
-    /// answers arrive, but only once in each silence.</summary>
-    /// <param name="isSilent">False ends the silence.</param>
-    public bool RaiseDoubt(bool isSilent)
+    /// <summary>Records whether a survey has found a silence.</summary>
+    public void OnSurveyed(bool isSilent)
     {
         lock (_gate)
         {
-            var now = time.Monotonic();
-            var areArriving = now - Silence < _lastAt;
-            _doubtsSince = !isSilent ? null : areArriving ? _doubtsSince ?? now : _doubtsSince;
-            return areArriving && now < _doubtsSince + LongestDoubt;
+            _isSilent = isSilent;
+            UpdateSuspension(time.Monotonic());
+        }
+    }
+
+    private bool AreArriving(TimeSpan now) => now - Silence < _lastAt;
+
+    private void UpdateSuspension(TimeSpan now)
+    {
+        if (!_isSilent)
+        {
+            _suspendedSince = null;
+        }
+        else if (AreArriving(now))
+        {
+            _suspendedSince ??= now;
         }
     }
 }

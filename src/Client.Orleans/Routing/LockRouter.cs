@@ -44,16 +44,28 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
     public SilenceDurations Silences { get; } = new(time);
 
+    /// <remarks>Only a backlog is worth suspending a detour for, because that divides a lock's waiters between its
+    /// grain and its standby, which can change their order.</remarks>
+    public RouterState State => (_detour, _survey) switch
+    {
+        ({ HasBacklog: true }, { LateAnswers.SuspendDetours: true }) => RouterState.Suspended,
+        (not null, _) => RouterState.OnDetour,
+        _ when !routes.AreAvailable || _survey.BacksOff => RouterState.Off,
+        (_, { Blocked: not null }) => RouterState.Blocked,
+        _ => RouterState.Direct,
+    };
+
     /// <summary>Whether calls can take a detour. If not, they need not pass the router.</summary>
-    public bool IsActive => (routes.AreAvailable && !_survey.BacksOff) || _detour is not null;
+    public bool IsActive => State != RouterState.Off;
 
     /// <summary>Whether it avoids every gateway that is silent or sheds load now.</summary>
     public bool Relays => routes.Relay && !_survey.BacksOff && _survey.Blocked is null;
 
-    /// <summary>The detour that a call takes now. Only a backlog is worth suspending it for, because that divides a
-    /// lock's waiters between its grain and its standby, which can change their order.</summary>
-    private Detour? CurrentDetour =>
-        _detour is var detour && detour is { HasBacklog: true } ? UnlessInDoubt(detour) : detour;
+    /// <summary>The detour that a call takes now.</summary>
+    private Detour? CurrentDetour => _detour is { } detour && State == RouterState.OnDetour ? detour : null;
+
+    /// <summary>The detour that a batch of renewals takes around a silo without standbys.</summary>
+    private Detour? DetourOfRenewals => Blocked is { } blocked && !_survey.LateAnswers.SuspendDetours ? blocked : null;
 
     private IGrainContextAccessor? Contexts { get; init; }
 
@@ -79,7 +91,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     public ValueTask<RenewResult[]> RenewManyAsync(ILockRenewalGrain grain, RenewCall[] calls, string? silo)
     {
         var address = silo is null ? null : SiloAddress.FromParsableString(silo);
-        return CallAsync(detour => (detour ?? UnlessInDoubt(_survey.Blocked))?.RenewManyAsync(calls, address)
+        return CallAsync(detour => (detour ?? DetourOfRenewals)?.RenewManyAsync(calls, address)
             ?? Renewals!.SendAsync(grain, calls, address));
     }
 
@@ -135,7 +147,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// </summary>
     private static bool ShowsOutage<T>(T result) => result switch
     {
-        AcquireResult { Message: not null, Field: null, Details: not { IsOverloaded: true } } => true,
+        AcquireResult { ReportsOutage: true } => true,
         RenewResult { Outcome: RenewOutcome.Unavailable, WasFiltered: false } => true,
         ReleaseResult { AwaitsStore: true } => true,
         RenewResult[] batch => Array.Exists(batch, ShowsOutage),
@@ -165,9 +177,6 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
         return result;
     }
-
-    private Detour? UnlessInDoubt(Detour? detour) =>
-        detour is null || _survey.LateAnswers.RaiseDoubt(isSilent: true) ? null : detour;
 
     private ConfiguredTaskAwaitable UntilOverdueAsync(Task call) =>
         call.WaitAsync(LockRequest.OverdueAfter, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -47,7 +47,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     private TimeSpan _backoff = FirstBackoff;
     private TimeSpan _backsOffUntil = TimeSpan.MinValue;
 
-    /// <summary>Whether a recent survey has found no route that can be used. Calls then do without.</summary>
+    /// <summary>Whether a recent survey has found no route that can be used, so that none is started for a while.
+    /// </summary>
     public bool BacksOff => time.Monotonic() < _backsOffUntil;
 
     /// <summary>The pause between surveys that find nothing. It grows in a busy cluster, whose load they add to.
@@ -60,7 +61,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     public Detour? Blocked => _blocked?.Detour;
 
     /// <summary>Whether <see cref="Blocked"/> has lasted for longer than a busy silo misses its pings.</summary>
-    public bool StaysBlocked => time.Monotonic() >= _blocked?.Since + LateAnswers.LongestDoubt;
+    public bool StaysBlocked => time.Monotonic() >= _blocked?.Since + LateAnswers.MaxDetourSuspension;
 
     public LateAnswers LateAnswers { get; } = new(time);
 
@@ -82,11 +83,10 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     {
         try
         {
-            (var detour, _silentWays) = await AskAsync(current).Observed().WaitAsync(_timeout, time)
-                .ConfigureAwait(false);
+            var findings = await AskAsync(current).Observed().WaitAsync(_timeout, time).ConfigureAwait(false);
             (_timeout, _backoff, _backsOffUntil) = (Timeout, FirstBackoff, TimeSpan.MinValue);
             _hasEntryFailed = false;
-            return detour;
+            return Apply(findings, current);
         }
         catch (TimeoutException)
         {
@@ -124,7 +124,24 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         ping.Exception?.InnerException is TypeLoadException
         || (!route.Relays && ping is { IsCompletedSuccessfully: true, Result: false });
 
-    private async Task<(Detour? Detour, List<SilenceProbe> SilentWays)> AskAsync(Detour? current)
+    /// <summary>Takes over the findings of a survey that has ended in time.</summary>
+    private Detour? Apply(Findings findings, Detour? current)
+    {
+        var (route, cluster, silentWays) = findings;
+        _silentWays = silentWays;
+        _overdue.Clear();
+        _blocked = findings.IsBlocked ? new(new(route, cluster, time), _blocked?.Since ?? time.Monotonic()) : null;
+        LateAnswers.OnSurveyed(findings.NeedsDetour || findings.IsBlocked);
+        if (!findings.NeedsDetour || (current is null && LateAnswers.SuspendDetours))
+        {
+            return null;
+        }
+
+        return current?.Route == route && current.Cluster.IsSameAs(cluster) ? current : new(route, cluster, time);
+    }
+
+    /// <summary>Runs one survey. It applies none of its findings, because it goes on after its timeout.</summary>
+    private async Task<Findings> AskAsync(Detour? current)
     {
         var (route, probes) = current is not null && await AnswersAsync(current.Route).ConfigureAwait(false)
             ? (current.Route, _silentWays)
@@ -133,24 +150,17 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var choosing = KeepUnlessSilentAsync(current?.Route, route);
         await Task.WhenAll([asking, choosing, .. probes.Select(probe => probe.CheckAsync(() => PingAsync(route)))])
             .ConfigureAwait(false);
-        var chosen = await choosing.ConfigureAwait(false);
-        var cluster = await asking.ConfigureAwait(false);
-        var silentWays = probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false });
-        var isBlocked = cluster is { Silent: not [], UsesStandbys: false };
-        _blocked = isBlocked ? new(new(chosen, cluster, time), _blocked?.Since ?? time.Monotonic()) : null;
-        var isSilent = cluster.UsesStandbys || (silentWays is not [] && !isBlocked);
-        var isInDoubt = LateAnswers.RaiseDoubt(isSilent || isBlocked) && current is null;
-        var detour = !isSilent || isInDoubt ? null
-            : current?.Route == chosen && current.Cluster.IsSameAs(cluster) ? current
-            : new(chosen, cluster, time);
-        if (current is null && detour is not null && !chosen.Relays)
+        var findings = new Findings(
+            await choosing.ConfigureAwait(false),
+            await asking.ConfigureAwait(false),
+            probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false }));
+        if (current is null && findings is { NeedsDetour: true, Route.Relays: false })
         {
             // On a route that does not relay, call filters may reject this call, which every key needs.
-            await chosen.Entry.LocateAsync([]).ConfigureAwait(false);
+            await findings.Route.Entry.LocateAsync([]).ConfigureAwait(false);
         }
 
-        _overdue.Clear();
-        return (detour, silentWays);
+        return findings;
     }
 
     /// <summary>A route that is merely slow stays, because a switch repeats every unanswered call.</summary>
@@ -208,6 +218,15 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         }
 
         throw new IOException("No gateway answers.");
+    }
+
+    /// <param name="Route">A route that answers.</param>
+    /// <param name="SilentWays">The probes of the gateways and routes that do not.</param>
+    private sealed record Findings(IRoute Route, ClusterSurvey Cluster, List<SilenceProbe> SilentWays)
+    {
+        public bool IsBlocked => Cluster is { Silent: not [], UsesStandbys: false };
+
+        public bool NeedsDetour => Cluster.UsesStandbys || (SilentWays is not [] && !IsBlocked);
     }
 
     private sealed record Blockage(Detour Detour, TimeSpan Since);

@@ -41,6 +41,10 @@ public sealed record AcquireResult
     [MemberNotNullWhen(true, nameof(Grant))]
     public bool IsGranted => Outcome == LockOutcome.Granted;
 
+    /// <summary>Whether the silo cannot grant the lock to any caller, as when it does not reach the store. It then
+    /// names a cause, which is neither a rejected field nor an overload.</summary>
+    internal bool ReportsOutage => this is { Message: not null, Field: null, Details: not { IsOverloaded: true } };
+
     /// <summary>Whether another result has the same values in its public properties.</summary>
     /// <param name="other">The other result.</param>
     public bool Equals(AcquireResult? other) => other is not null && PublicValues() == other.PublicValues();

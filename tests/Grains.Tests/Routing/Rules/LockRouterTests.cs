@@ -318,8 +318,23 @@ public sealed class LockRouterTests
 
         Assert.Equal(RepeatTurns.AtOnce, _rig.Repeated.Count);
         Assert.Null(await Router.CallAsync(Task.FromResult));
+        Assert.Equal(RouterState.Suspended, Router.State);
         _rig.Clock.Pause(TimeSpan.FromSeconds(0.6));
         Assert.NotNull(await Router.CallAsync(Task.FromResult));
+    }
+
+    [Fact]
+    public async Task State_AfterEachSurvey_NamesWhereCallsGo()
+    {
+        List<RouterState> states = [Router.State];
+
+        foreach (var found in new[] { OneSilent, WithoutStandbys, Healthy })
+        {
+            await _rig.SurveyAsync(found);
+            states.Add(Router.State);
+        }
+
+        Assert.Equal([RouterState.Direct, RouterState.OnDetour, RouterState.Blocked, RouterState.Direct], states);
     }
 
     [Fact]
@@ -459,7 +474,7 @@ public sealed class LockRouterTests
         await _rig.UntilSurveyingAsync();
         Assert.Empty(_rig.Log.All);
 
-        _rig.Clock.Pause(LateAnswers.LongestDoubt);
+        _rig.Clock.Pause(LateAnswers.MaxDetourSuspension);
         await _rig.AnswerSurveyAsync(WithoutStandbys);
         Assert.Single(_rig.Log.All);
         await _rig.AnswerSurveyAsync(WithoutStandbys);

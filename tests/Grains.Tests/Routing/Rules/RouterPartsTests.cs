@@ -12,40 +12,42 @@ public sealed class RouterPartsTests
     [InlineData(1.1, 0.5, true)]
     [InlineData(0.9, 0.5, false)] // A slow store explains that answer.
     [InlineData(1.1, 0.7, false)] // It came before the silence.
-    public void Silence_IsInDoubt_WhileOldCallsAreAnswered(double took, double ago, bool isInDoubt)
+    public void Detours_WhileOldCallsAreAnswered_AreSuspended(double took, double ago, bool areSuspended)
     {
         var answers = new LateAnswers(_clock);
         AnswerAfter(answers, took);
 
         _clock.Advance(ago);
 
-        Assert.Equal(isInDoubt, answers.RaiseDoubt(isSilent: true));
+        answers.OnSurveyed(isSilent: true);
+        Assert.Equal(areSuspended, answers.SuspendDetours);
     }
 
     [Fact]
-    public void Silence_ThatLasts_EndsTheDoubt()
+    public void Silence_ThatLasts_EndsTheSuspension()
     {
         var answers = new LateAnswers(_clock);
-        List<bool> doubts = [];
+        List<bool> suspensions = [];
 
         foreach (var isSilent in new[] { true, true, true, false, true })
         {
             AnswerAfter(answers, 2);
-            doubts.Add(answers.RaiseDoubt(isSilent));
+            answers.OnSurveyed(isSilent);
+            suspensions.Add(answers.SuspendDetours);
         }
 
-        Assert.Equal([true, true, false, false, true], doubts);
+        Assert.Equal([true, true, false, false, true], suspensions);
     }
 
     [Fact]
-    public void Doubt_InALongSilence_BeginsWithItsFirstLateAnswer()
+    public void Suspension_InALongSilence_BeginsWithItsFirstLateAnswer()
     {
         var answers = new LateAnswers(_clock);
-        answers.RaiseDoubt(isSilent: true);
+        answers.OnSurveyed(isSilent: true);
 
         AnswerAfter(answers, 5);
 
-        Assert.True(answers.RaiseDoubt(isSilent: true));
+        Assert.True(answers.SuspendDetours);
     }
 
     [Fact]

@@ -198,6 +198,23 @@ public sealed class SilenceSurveyTests
     }
 
     [Fact]
+    public async Task Survey_ThatIsAnsweredAfterItsTimeout_ChangesNothing()
+    {
+        var late = new TaskCompletionSource<ClusterSurvey>();
+        _routes.OnSurvey = () => late.Task;
+        await RunAsync();
+        Find(Healthy);
+        await RunAsync();
+        _survey.Suspect(new Target(default, "overdue", null));
+
+        await Task.Run(() => late.SetResult(WithoutStandbys));
+
+        Assert.Null(_survey.Blocked);
+        await RunAsync();
+        Assert.Single(_routes.Suspects);
+    }
+
+    [Fact]
     public async Task Survey_WhoseEntryFails_KeepsTheDetourUnlessTheNextEntryFailsToo()
     {
         var detour = await BeginDetourAsync();
