@@ -7,8 +7,16 @@ using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>The grain of one lock key. Its activation owns the lease, the fencing tokens, the wait queue and the
-/// timers, in a <see cref="LockActor"/>.</summary>
+/// <summary>The grain of one lock key. Its <see cref="LockActor"/> runs a <see cref="LockMachine"/>, which holds what
+/// the activation owns:
+/// <list type="bullet">
+/// <item>the <see cref="Lease"/> and its <see cref="Holders"/>, which it writes to the lease store;</item>
+/// <item>the fencing tokens, from a <see cref="FencingTokenSource"/>;</item>
+/// <item>the FIFO <see cref="WaiterQueue"/>;</item>
+/// <item>the timers of expiries, confirmations and waits, as one <see cref="Decision.Deadline"/>.</item>
+/// </list>
+/// This class activates and migrates that state. <see cref="LockGrainBase"/> validates each call and passes it to the
+/// actor, for this grain and for its <see cref="LockStandbyGrain"/>.</summary>
 /// <remarks>The grain is reentrant, because the actor serializes its own turns. A call that waits for the lease store
 /// does not block other calls.</remarks>
 [HostedGrainType(LockGrainTypes.Lock)]
@@ -40,36 +48,6 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
     /// <summary>The actor of the key. If it was evicted while the grain is still active, a new one is
     /// created.</summary>
     protected override LockActor Actor => _actor is { IsRetired: false } here ? here : AttachActor();
-
-    // Call filters may select these methods by the class that declares them.
-    public override ValueTask<AcquireResult> AcquireAsync(AcquireCall call) => base.AcquireAsync(call);
-
-    public override ValueTask<RenewResult> ConfirmAsync(Guid leaseId) => base.ConfirmAsync(leaseId);
-
-    public override ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl) => base.RenewAsync(leaseId, ttl);
-
-    [Obsolete("Use RenewAsync.")]
-    public override ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => base.ReclaimAsync(claim);
-
-    public override ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId) =>
-        base.ReleaseAsync(leaseId, requestId);
-
-    public override ValueTask<CancelOutcome> CancelAsync(Guid requestId) => base.CancelAsync(requestId);
-
-    public override ValueTask DetachAsync(Guid requestId, long ask) => base.DetachAsync(requestId, ask);
-
-    public override ValueTask<RevokeOutcome> RevokeAsync(long? token, string? by, string? reason) =>
-        base.RevokeAsync(token, by, reason);
-
-    public override ValueTask<byte[]> ActivityAsync() => base.ActivityAsync();
-
-    public override ValueTask NoteAsync(Guid leaseId, AwaitedView awaited, TimeSpan memory) =>
-        base.NoteAsync(leaseId, awaited, memory);
-
-    public override ValueTask<BlockerView[]> BlockersOfAsync(Guid requestId, string request) =>
-        base.BlockersOfAsync(requestId, request);
-
-    public override ValueTask<LockView?> DescribeAsync() => base.DescribeAsync();
 
     public async Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -172,6 +150,37 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
     /// <summary>Deactivates the grain. Calls in flight are still answered, and later ones reach a new
     /// activation.</summary>
     public void OnRetired() => BackgroundWork.Guard(() => this.DeactivateOnIdle(), Silo.Log.GrainWorkFailed);
+
+    // These overrides add nothing. They exist because an application's call filter may select the methods of a lock by
+    // the class that declares them.
+    public override ValueTask<AcquireResult> AcquireAsync(AcquireCall call) => base.AcquireAsync(call);
+
+    public override ValueTask<RenewResult> ConfirmAsync(Guid leaseId) => base.ConfirmAsync(leaseId);
+
+    public override ValueTask<RenewResult> RenewAsync(Guid leaseId, TimeSpan ttl) => base.RenewAsync(leaseId, ttl);
+
+    [Obsolete("Use RenewAsync.")]
+    public override ValueTask<RenewResult> ReclaimAsync(ClaimCall claim) => base.ReclaimAsync(claim);
+
+    public override ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId) =>
+        base.ReleaseAsync(leaseId, requestId);
+
+    public override ValueTask<CancelOutcome> CancelAsync(Guid requestId) => base.CancelAsync(requestId);
+
+    public override ValueTask DetachAsync(Guid requestId, long ask) => base.DetachAsync(requestId, ask);
+
+    public override ValueTask<RevokeOutcome> RevokeAsync(long? token, string? by, string? reason) =>
+        base.RevokeAsync(token, by, reason);
+
+    public override ValueTask<byte[]> ActivityAsync() => base.ActivityAsync();
+
+    public override ValueTask NoteAsync(Guid leaseId, AwaitedView awaited, TimeSpan memory) =>
+        base.NoteAsync(leaseId, awaited, memory);
+
+    public override ValueTask<BlockerView[]> BlockersOfAsync(Guid requestId, string request) =>
+        base.BlockersOfAsync(requestId, request);
+
+    public override ValueTask<LockView?> DescribeAsync() => base.DescribeAsync();
 
     private LockActor AttachActor()
     {

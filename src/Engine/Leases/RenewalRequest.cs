@@ -8,10 +8,11 @@ namespace LockActors.Engine;
 internal readonly record struct RenewalRequest(
     CallId Call, TimeSpan Ttl, LeaseId Holder = default, RequestId Request = default, object? Caller = null)
 {
-    /// <summary>For an acquire that re-enters the lease, or is repeated: what it needs to start again.</summary>
+    /// <summary>The original acquire of a re-entry or a repeated request, which is kept so that it can run again.
+    /// </summary>
     public PostponedAcquire? Reentry { get; init; }
 
-    /// <summary>For a new holder that waits for its write: its waiter, which can return to the queue.</summary>
+    /// <summary>The waiter of a new holder, which returns to the queue if the write fails.</summary>
     public Waiter? Joining { get; init; }
 
     /// <summary>The validity that the write gives to a shared holder.</summary>

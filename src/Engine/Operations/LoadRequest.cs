@@ -33,7 +33,7 @@ internal sealed class LoadRequest
     /// <summary>The stored leases that other processes granted.</summary>
     public RestoredLease[] Others { get; set; } = [];
 
-    /// <summary>Finds the lease of <see cref="Holder"/> in <see cref="Others"/>, or the one that a request may hold.
+    /// <summary>Finds the caller's stored lease: that of <see cref="Holder"/>, or the one that its request may hold.
     /// </summary>
     public RestoredLease? OfHolder(uint service) => Array.Find(Others, found => found.Lease is var lease
         && (!lease.IsOfGroup || lease.Service == service)

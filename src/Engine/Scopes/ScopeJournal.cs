@@ -43,8 +43,7 @@ internal static class ScopeJournal
     public static HolderJournal WriteDone(in StoreEffect write, TimeSpan now) =>
         Write([(write.Request, HoldState.Done)], write with { Fence = write.Token, MoreTokens = 0 }, now);
 
-    /// <summary>Reads the holds that are done. A hold stays so, and an outdated journal therefore counts too.
-    /// </summary>
+    /// <summary>Reads the holds that are done. No write clears that mark, so an outdated journal counts too.</summary>
     public static IEnumerable<RequestId> DoneHoldsOf(RestoredLease lease) =>
         from hold in Parse(lease.Journal?.Text ?? "") ?? []
         where hold.Value == HoldState.Done

@@ -54,7 +54,7 @@ public readonly partial record struct StoreEffect
     /// <summary>Whether this removal raises the fencing counter, because another instance may count the lease as held.
     /// </summary>
     /// <param name="epoch">The epoch of the stored lease.</param>
-    internal bool RaisesFenceIn(long epoch) => IsRevoke || (UnsharedEpoch != 0 && UnsharedEpoch != epoch);
+    internal bool MustRaiseFenceIn(long epoch) => IsRevoke || (UnsharedEpoch != 0 && UnsharedEpoch != epoch);
 
     /// <summary>For an extension, the highest token that was issued under the lease. The store raises its fencing
     /// counter to it, and refuses to rename the lease if the counter is higher. Default: the last token of

@@ -296,7 +296,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         row = new LeaseRow { Fence = seen.Row.Fence };
         if (seen.Lease == effect.Lease && seen.TtlLeft(now) <= effect.OldLeftAtMost && IsAsLeft(seen, effect))
         {
-            row.Fence += effect.RaisesFenceIn(seen.Row.TokenBlock) ? 1 : 0;
+            row.Fence += effect.MustRaiseFenceIn(seen.Row.TokenBlock) ? 1 : 0;
             return null;
         }
 

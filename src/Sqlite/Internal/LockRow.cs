@@ -188,7 +188,7 @@ internal sealed class LockRow
             return Missing(now);
         }
 
-        Fence += effect.RaisesFenceIn(Epoch) ? 1 : 0;
+        Fence += effect.MustRaiseFenceIn(Epoch) ? 1 : 0;
         Leases = effect.WithOthers ? [] : Leases.FindAll(each => each != own);
         IsChanged = true;
         return Done(process);

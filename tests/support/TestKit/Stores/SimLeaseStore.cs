@@ -188,7 +188,7 @@ public sealed class SimLeaseStore
         }
 
         // This tells another instance, which still counts the lease as held, that it did not expire early.
-        _hasRaisedFence = effect.RaisesFenceIn(_placed.TokenBlock);
+        _hasRaisedFence = effect.MustRaiseFenceIn(_placed.TokenBlock);
         Fence += _hasRaisedFence ? 1 : 0;
         _until = TimeSpan.Zero;
         return StoreReply.Done;
