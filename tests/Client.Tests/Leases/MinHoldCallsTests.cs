@@ -38,6 +38,27 @@ public sealed class MinHoldCallsTests : HandleTestBase
     }
 
     [Fact]
+    public async Task Reentry_WhoseLeaseCannotBeExtendedToItsMinHold_IsReleasedAndFails()
+    {
+        Service.OnAcquire = (request, _) => new(Service.Granted(request with { Ttl = TimeSpan.FromSeconds(5) }));
+        Service.OnRenew = static _ => new(new RenewReply(RenewOutcome.Unavailable));
+
+        var inScope = Minute with { ReentrancyScope = ReentrancyScope.New() };
+        var acquire = Client.TryAcquireAsync(Some.Key, inScope).AsTask();
+        await Poll.UntilAsync(
+            () =>
+            {
+                Clock.Advance(0.5);
+                return acquire.IsCompleted;
+            },
+            "the acquire",
+            TimeSpan.FromMinutes(1));
+
+        await Assert.ThrowsAsync<LockUnavailableException>(() => acquire);
+        Assert.Equal(Assert.Single(Service.Acquires).Id, Assert.Single(Service.ReleasedHolds));
+    }
+
+    [Fact]
     public async Task Release_WhoseNoticeFails_RetriesForAWhileWithoutAWarning()
     {
         var log = new LogLines(LogLevel.Warning);

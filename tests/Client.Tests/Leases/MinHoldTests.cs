@@ -92,6 +92,22 @@ public sealed class MinHoldTests : LocalTestBase
         await IsFreeAfterAMinuteAsync();
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(60)]
+    public async Task Scope_ThatCrashesInAnInnerHoldWithAMinHold_KeepsTheLockForIt(int outerTtl)
+    {
+        var unrenewed = new AcquireOptions { ReentrancyScope = ReentrancyScope.New(), Renewal = Renewal.Manual };
+        var outer = await First.AcquireAsync(Key, unrenewed with { Ttl = TimeSpan.FromSeconds(outerTtl) });
+        var middle = await First.AcquireAsync(Key, unrenewed);
+        Clock.Advance(5);
+
+        var inner = await First.AcquireAsync(Key, unrenewed with { MinHold = Minute.MinHold });
+
+        await IsFreeAfterAMinuteAsync();
+        Assert.False(outer.IsHeld || middle.IsHeld || inner.IsHeld);
+    }
+
     [Fact]
     public async Task Set_ThatIsNotComplete_HoldsNothing()
     {

@@ -269,8 +269,8 @@ internal sealed partial class HeldLease
         return !wasLost || _reason is EndReason.Lost or EndReason.None || (_reason == EndReason.Expired && !IsSaved);
     }
 
-    /// <summary>Defers the release until <see cref="AcquireOptions.MinHold"/> has elapsed. The TTL already covers that
-    /// time, except in a re-entrancy scope, whose first hold chose the TTL.</summary>
+    /// <summary>Defers the release until <see cref="AcquireOptions.MinHold"/> has elapsed. The lease already covers
+    /// that time from the request. In a re-entrancy scope, it is extended to cover it from the grant.</summary>
     private async ValueTask<bool> ReleaseLateAsync(LeaseHold hold, bool isHeld)
     {
         // The service accepts these two calls in either order, so they are sent concurrently.

@@ -38,12 +38,21 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                 try
                 {
                     var ended = either?.Token ?? runtime.Closing;
+                    var askedAt = request.IsReentrant ? runtime.Time.Monotonic() : default;
                     reply = await DeadlockDetector
                         .AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended).ConfigureAwait(false);
                     if (reply is { IsGranted: true, Grant.Confirmed: false })
                     {
                         var hold = new LeaseHold(reply.Grant, HoldOf(request), call.Options.Context);
                         reply = await ConfirmationOf(hold).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
+                    }
+
+                    if (reply.IsGranted && request.IsReentrant && !Covers(reply.Grant, options.MinHold, askedAt))
+                    {
+                        // A re-entry gets the TTL of its scope's first hold, so a renewal must cover its MinHold.
+                        var hold = new LeaseHold(reply.Grant, request.Id, call.Options.Context);
+                        var ttl = options.MinHold > reply.Grant.Ttl ? options.MinHold : reply.Grant.Ttl;
+                        reply = await ConfirmationOf(hold, ttl).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
                     }
                 }
                 catch (OperationCanceledException)
@@ -105,18 +114,24 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    private GrantConfirmation ConfirmationOf(LeaseHold hold)
+    /// <summary>Whether a grant lasts for a MinHold. Its validity may count from an earlier hold's request.</summary>
+    private static bool Covers(LockGrant grant, TimeSpan minHold, TimeSpan askedAt) => minHold == TimeSpan.Zero
+        || (grant.ValidFor >= minHold && grant.CountedFrom + grant.ValidFor >= askedAt + minHold);
+
+    /// <param name="ttl">The TTL of a renewal that takes the place of the confirmation. Default: none.</param>
+    private GrantConfirmation ConfirmationOf(LeaseHold hold, TimeSpan? ttl = null)
     {
         Func<Task> release = () => LeaseRelease.SendAsync(runtime, hold).AsTask();
-        return new(
-            hold.Grant, () => TryConfirmAsync(hold), release, release, runtime.Time, () => runtime.Shutdown.IsShutDown);
+        var confirm = () => TryConfirmAsync(hold, ttl);
+        return new(hold.Grant, confirm, release, release, runtime.Time, () => runtime.Shutdown.IsShutDown);
     }
 
-    private async ValueTask<RenewReply> TryConfirmAsync(LeaseHold hold)
+    private async ValueTask<RenewReply> TryConfirmAsync(LeaseHold hold, TimeSpan? ttl)
     {
         try
         {
-            return await hold.ConfirmAsync(runtime.Service).ConfigureAwait(false);
+            var reply = ttl is null ? hold.ConfirmAsync(runtime.Service) : hold.RenewAsync(runtime.Service, ttl.Value);
+            return await reply.ConfigureAwait(false);
         }
         catch (Exception error)
         {
