@@ -199,6 +199,31 @@ public sealed class ProxiedRequestTests : IDisposable
         Assert.Equal(LockOutcome.Busy, await TryAsRivalAsync(LockMode.Shared));
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(0.1, true)]
+    [InlineData(1, true)]
+    [InlineData(4, true)]
+    public async Task Upgrade_WhosePollsAreNeverHeldOpen_IsGranted(double interval, bool hasWaited)
+    {
+        var reader = await HoldAsync(Request(LockMode.Upgradeable));
+        var upgrade = Polling(LockMode.Upgradeable) with { Raises = reader.LeaseId };
+        if (hasWaited)
+        {
+            var other = await HoldAsync(Request(LockMode.Shared));
+            await AskAsync(upgrade);
+            _rig.Clock.Advance(1);
+            await Service.ReleaseAsync(Key, other.LeaseId);
+        }
+
+        await AskAsync(upgrade);
+        _rig.Clock.Advance(interval);
+        var grant = await HoldAsync(upgrade);
+
+        Assert.True(grant.Confirmed && grant.Token > reader.Token);
+    }
+
     [Fact]
     public async Task Upgrade_WhoseCallIsLate_IsTakenForItsCaller()
     {
