@@ -24,4 +24,13 @@ public static class Drift
     /// <param name="validFor">The granted duration.</param>
     public static TimeSpan GrantorDeadline(TimeSpan grantedAt, TimeSpan validFor) =>
         grantedAt + validFor + Of(validFor);
+
+    /// <summary>Returns the validity to send to a holder, whose <see cref="HolderDeadline"/> allows for drift only in
+    /// what it is sent. The time that has passed therefore counts with its own drift.</summary>
+    internal static TimeSpan Remaining(TimeSpan countedFrom, TimeSpan validFor, TimeSpan now)
+    {
+        // The holder relies on 99% of the result.
+        var left = validFor - new TimeSpan((long)Math.Ceiling((now - countedFrom).Ticks / 0.99));
+        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+    }
 }

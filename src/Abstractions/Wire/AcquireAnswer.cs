@@ -106,7 +106,7 @@ public sealed class AcquireAnswer
         Token = grant.Token.Value,
         TokenBlock = grant.TokenBlock,
         TtlMs = WireDurations.Ceiling(grant.Ttl),
-        ValidMs = WireDurations.Floor(grant.CountedFrom + grant.ValidFor - now),
+        ValidMs = WireDurations.Floor(Drift.Remaining(grant.CountedFrom, grant.ValidFor, now)),
         Confirmed = grant.Confirmed,
     };
 

@@ -43,7 +43,7 @@ public sealed record RenewAnswer
         RenewOutcome.Renewed => new()
         {
             Status = WireStatus.Renewed,
-            ValidMs = WireDurations.Floor(reply.CountedFrom + reply.ValidFor - now),
+            ValidMs = WireDurations.Floor(Drift.Remaining(reply.CountedFrom, reply.ValidFor, now)),
         },
         RenewOutcome.Lost => new() { Status = WireStatus.Lost, Reason = WireEnumNames.Of(reply.Reason) },
         RenewOutcome.Rejected => new()

@@ -91,7 +91,9 @@ internal static class GrainMessageMapper
     {
         Silo = silo,
         Outcome = reply.Outcome,
-        ValidFor = reply.Outcome == RenewOutcome.Renewed ? Left(reply.CountedFrom, reply.ValidFor, time) : default,
+        ValidFor = reply.Outcome == RenewOutcome.Renewed
+            ? Drift.Remaining(reply.CountedFrom, reply.ValidFor, time.Monotonic())
+            : default,
         MayKeep = reply.MayKeep,
         Token = reply.Token.Value,
         Reason = reply.Reason,
@@ -134,7 +136,7 @@ internal static class GrainMessageMapper
         Token = grant.Token.Value,
         TokenBlock = grant.TokenBlock,
         Ttl = grant.Ttl,
-        ValidFor = Left(grant.CountedFrom, grant.ValidFor, time),
+        ValidFor = Drift.Remaining(grant.CountedFrom, grant.ValidFor, time.Monotonic()),
         Confirmed = grant.Confirmed,
         NeedsProxyConfirm = grant.NeedsProxyConfirm,
         MayKeep = grant.MayKeep,
@@ -147,12 +149,6 @@ internal static class GrainMessageMapper
         call.RoundTrip > LockRequest.OverdueAfter ? call.RoundTrip
         : call.RoundTrip > TimeSpan.Zero ? TimeSpan.Zero
         : arrival?.EstimateRoundTrip(call) ?? TimeSpan.Zero;
-
-    private static TimeSpan Left(TimeSpan countedFrom, TimeSpan validFor, TimeProvider time)
-    {
-        var left = countedFrom + validFor - time.Monotonic();
-        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
-    }
 
     private sealed record ReportedBacklog(long Id, int Count) : IClientBacklog;
 }
