@@ -304,7 +304,10 @@ public sealed class LocalLockService
         /// <summary>A caller that retries by itself learns at once that the lease store is unavailable.</summary>
         protected override bool MayTryAgain => !Request.OutlivesCall && !Volatile.Read(ref service._disposed);
 
-        protected override bool MayHaveLeftSomething => false;
+        /// <summary>A request that re-enters or joins a lease keeps its hold when the store fails, so that a retry
+        /// finds it. Other requests are not undone, because they may repeat one that was granted.</summary>
+        protected override bool MayHaveLeftSomething => (Request.IsReentrant || Request.IsInProcess)
+            && service._table.Find(Key)?.Read(machine => machine.IsHeldBy(Request.Id)) == true;
 
         protected override ValueTask<AcquireReply> AttemptAsync(
             AcquireAttemptTiming times, CancellationToken cancellationToken)

@@ -153,6 +153,8 @@ public sealed partial class LockMachine
     /// <param name="request">The request.</param>
     public bool IsQueued(RequestId request) => _queue.Find(request) is not null;
 
+    internal bool IsHeldBy(RequestId request) => _holders.Find(request) is not null;
+
     /// <summary>Gets the latest caller of a waiting request, or null.</summary>
     /// <param name="request">The request.</param>
     public object? CallerOf(RequestId request) => (_granting?.Id == request ? _granting : _queue.Find(request))?.Caller;

@@ -10,7 +10,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     private static readonly (int Seed, Rule Rule)[] KnownFindings =
     [
         // A write that has timed out takes effect late, and its lease stays although no caller has received it.
-        (69, Rule.NoOrphanedLease), (333, Rule.NoOrphanedLease),
+        (333, Rule.NoOrphanedLease),
 
         // In a store without holder records, an activation ends the holders of a lease that another one has claimed.
         (314, Rule.Isolation), (395, Rule.Isolation), (515, Rule.Isolation),
