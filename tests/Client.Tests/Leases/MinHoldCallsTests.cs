@@ -37,6 +37,24 @@ public sealed class MinHoldCallsTests : HandleTestBase
         Assert.True(await release.Soon());
     }
 
+    [Theory]
+    [InlineData(0.0004, 1)]
+    [InlineData(0.03, 30)]
+    public void FirstHold_WhoseValidityLacksOnlyTheTimeOfItsCall_IsNotRenewed(double call, int lackingMilliseconds)
+    {
+        Service.OnAcquire = (request, _) =>
+        {
+            var validFor = request.Ttl - TimeSpan.FromMilliseconds(lackingMilliseconds);
+            var grant = Service.Granted(request).Grant! with { ValidFor = validFor };
+            Clock.Advance(call);
+            return new(new AcquireReply(LockOutcome.Granted, grant));
+        };
+
+        Take(Minute with { ReentrancyScope = ReentrancyScope.New() });
+
+        Assert.Empty(Service.Renewals);
+    }
+
     [Fact]
     public async Task Reentry_WhoseLeaseCannotBeExtendedToItsMinHold_IsReleasedAndFails()
     {

@@ -38,7 +38,8 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                 try
                 {
                     var ended = either?.Token ?? runtime.Closing;
-                    var askedAt = request.IsReentrant ? runtime.Time.Monotonic() : default;
+                    var mayLackMinHold = request.IsReentrant && options.MinHold > TimeSpan.Zero;
+                    var askedAt = mayLackMinHold ? runtime.Time.Monotonic() : default;
                     reply = await DeadlockDetector
                         .AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended).ConfigureAwait(false);
                     if (reply is { IsGranted: true, Grant.Confirmed: false })
@@ -47,7 +48,7 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                         reply = await ConfirmationOf(hold).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
                     }
 
-                    if (reply.IsGranted && request.IsReentrant && !Covers(reply.Grant, options.MinHold, askedAt))
+                    if (mayLackMinHold && reply.IsGranted && !Covers(reply.Grant, options.MinHold, askedAt))
                     {
                         // A re-entry gets the TTL of its scope's first hold, so a renewal must cover its MinHold.
                         var hold = new LeaseHold(reply.Grant, request.Id, call.Options.Context);
@@ -114,9 +115,13 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    /// <summary>Whether a grant lasts for a MinHold. Its validity may count from an earlier hold's request.</summary>
-    private static bool Covers(LockGrant grant, TimeSpan minHold, TimeSpan askedAt) => minHold == TimeSpan.Zero
-        || (grant.ValidFor >= minHold && grant.CountedFrom + grant.ValidFor >= askedAt + minHold);
+    /// <summary>Whether a grant lasts for a MinHold from its request. A server subtracts the time of the call from the
+    /// validity of a new lease, and rounds it down to milliseconds.</summary>
+    private bool Covers(LockGrant grant, TimeSpan minHold, TimeSpan askedAt)
+    {
+        var subtracted = runtime.Time.Monotonic() - askedAt + TimeSpan.FromMilliseconds(1);
+        return grant.Ttl >= minHold && grant.CountedFrom + grant.ValidFor + subtracted >= askedAt + minHold;
+    }
 
     /// <param name="ttl">The TTL of a renewal that takes the place of the confirmation. Default: none.</param>
     private GrantConfirmation ConfirmationOf(LeaseHold hold, TimeSpan? ttl = null)
