@@ -22,6 +22,7 @@ internal enum LeaseState : byte
     /// <summary>Another activation wrote the lease last, but this machine restores it after a data loss.</summary>
     Inherited,
 
-    /// <summary>The lease was recovered or inherited, and this machine has extended it since.</summary>
+    /// <summary>This machine has extended the lease since it was recovered or inherited, or another activation has
+    /// claimed it without changing its holds.</summary>
     Claimed,
 }
