@@ -40,6 +40,7 @@ public sealed class MinHoldCallsTests : HandleTestBase
     [Theory]
     [InlineData(0.0004, 1)]
     [InlineData(0.03, 30)]
+    [InlineData(0.5, 1011)]
     public void FirstHold_WhoseValidityLacksOnlyTheTimeOfItsCall_IsNotRenewed(double call, int lackingMilliseconds)
     {
         Service.OnAcquire = (request, _) =>

@@ -115,11 +115,11 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    /// <summary>Whether a grant lasts for a MinHold from its request. A server subtracts the time of the call from the
-    /// validity of a new lease, and rounds it down to milliseconds.</summary>
+    /// <summary>Whether a grant lasts for a MinHold from its request. The validity of a new lease looks shorter: a
+    /// grain and a server each subtract the time of the call with its drift, and the server rounds down.</summary>
     private bool Covers(LockGrant grant, TimeSpan minHold, TimeSpan askedAt)
     {
-        var subtracted = runtime.Time.Monotonic() - askedAt + TimeSpan.FromMilliseconds(1);
+        var subtracted = (2.1 * (runtime.Time.Monotonic() - askedAt)) + TimeSpan.FromMilliseconds(1);
         return grant.Ttl >= minHold && grant.CountedFrom + grant.ValidFor + subtracted >= askedAt + minHold;
     }
 
