@@ -258,9 +258,7 @@ public sealed partial class LockActor
     {
         lock (_turn)
         {
-            var ended = _machine.Ended;
-            _machine.Ended = null;
-            return ended;
+            return _machine.TakeOutcomes();
         }
     }
 

@@ -160,7 +160,7 @@ public sealed partial class LockActor : IDeadlineOwner
             {
                 // Not in the constructor: another actor of the key may have come and gone since then.
                 _hasRun = true;
-                _machine.Ended = _table.RecentOutcomes.Take(Key, _table.Time.Monotonic());
+                _machine.InheritOutcomes(_table.RecentOutcomes.Take(Key, _table.Time.Monotonic()));
                 IsRecurring = _machine.Ended is not null;
             }
 

@@ -145,7 +145,11 @@ public sealed partial class LockMachine
     private void OnLeaseWritten(in StoreEffect grant)
     {
         _tokens.OnStored(grant.Token);
-        _tokens.LastOfWriter = grant.Lease.IsOfGroup ? _tokens.LastOfWriter : grant.LastToken;
+        if (!grant.Lease.IsOfGroup)
+        {
+            _tokens.OnWriterGranted(grant.LastToken);
+        }
+
         _scope = ConsultsStore && !_lease.Scope.IsNone
             ? ScopeRecorder.OfGrant(grant, hasJournal: RecordsHolders)
             : null;

@@ -88,6 +88,23 @@ public sealed partial class LockMachine
         return Finish();
     }
 
+    /// <summary>Hands over what an idle machine remembers, just before it is evicted.</summary>
+    internal EndedRequests? TakeOutcomes()
+    {
+        var ended = Ended;
+        ended?.Tokens = _tokens.Stored;
+        Ended = null;
+        return ended;
+    }
+
+    /// <summary>Takes over what the evicted machine of this key has remembered. Call it before the first command.
+    /// </summary>
+    internal void InheritOutcomes(EndedRequests? ended)
+    {
+        Ended = ended;
+        _tokens.Stored = ended?.Tokens ?? default;
+    }
+
     private LeftKey ExportLease(TimeSpan now) => IsHeldAt(now)
         ? MigrationState.Of(_lease, _holders, IsLeaseCached ? Cached.Owner : null, now)
         : _loader.Migration?.PassOn(now) ?? new();
@@ -105,7 +122,7 @@ public sealed partial class LockMachine
         lease = ConsultsStore && migration?.Succeeds(lease, fence, Now) == true ? null : lease;
         var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
         lease ??= migration?.LeaseAt(Now);
-        if (lease?.Left > TimeSpan.Zero && !IsOver(lease))
+        if (lease?.Left > TimeSpan.Zero && !IsOver(lease) && !_tokens.IsSuperseded(lease))
         {
             Adopt(lease, fence, askedAt);
         }
@@ -172,7 +189,7 @@ public sealed partial class LockMachine
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
             ReopenUncertainExpiries();
-            if (lease.Token < _tokens.LastOfWriter && !lease.Lease.IsOfSemaphore)
+            if (lease.Token < _tokens.Stored.LastOfWriter && !lease.Lease.IsOfSemaphore)
             {
                 // A standby has restored the lease from outdated memory. Its new readers come after that writer.
                 _lease.Token = _tokens.Next(At);

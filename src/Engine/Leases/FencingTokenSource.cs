@@ -18,13 +18,9 @@ internal struct FencingTokenSource
     private long _last;
     private long _latestTime;
 
-    /// <summary>The first token of the latest lease that the store has written or extended for this machine.</summary>
-    private long _firstOfLatestLease;
-
     public readonly FencingToken Last => new(_last);
 
-    /// <summary>The token of the last exclusive lease that was granted here.</summary>
-    public FencingToken LastOfWriter { get; set; }
+    public StoredTokens Stored { readonly get; set; }
 
     public readonly FencingToken LastWithinTime => new(Math.Min(_last, _latestTime));
 
@@ -43,12 +39,14 @@ internal struct FencingTokenSource
     public void RaiseTo(long token) => _last = Math.Max(_last, token);
 
     /// <summary>Records that the store has written or extended a lease, so that all earlier ones have ended.</summary>
-    public void OnStored(FencingToken first) => _firstOfLatestLease = Math.Max(_firstOfLatestLease, first.Value);
+    public void OnStored(FencingToken first) =>
+        Stored = first > Stored.FirstOfLatestLease ? Stored with { FirstOfLatestLease = first } : Stored;
 
-    /// <summary>Whether a lease is exclusive, and a later one has been stored since. It can then be in the store only
-    /// because it was restored from outdated memory or from a snapshot.</summary>
+    public void OnWriterGranted(FencingToken last) => Stored = Stored with { LastOfWriter = last };
+
+    /// <summary>Whether a lease is exclusive, and a later one has been stored since.</summary>
     public readonly bool IsSuperseded(RestoredLease found) =>
-        !found.Lease.IsOfGroup && found.Token.Value < _firstOfLatestLease;
+        !found.Lease.IsOfGroup && found.Token < Stored.FirstOfLatestLease;
 
     public FencingToken Next(Moment now) => new(_last = Math.Max(_last + 1, now.UnixMicroseconds));
 

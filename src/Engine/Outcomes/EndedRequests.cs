@@ -28,6 +28,9 @@ internal sealed class EndedRequests
     /// <summary>The epoch of <see cref="LastLease"/>, or none if it was released or revoked.</summary>
     public Epoch LastEpoch { get; set; }
 
+    /// <summary>What the evicted machine knew of the stored tokens.</summary>
+    public StoredTokens Tokens { get; set; }
+
     /// <summary><see cref="LastLease"/> if it was released or revoked, otherwise none.</summary>
     public LeaseId LastGivenUp => ReasonOf(LastLease).IsReleaseOrRevoke() ? LastLease : default;
 

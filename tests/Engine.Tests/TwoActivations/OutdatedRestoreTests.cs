@@ -61,6 +61,30 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.True(Acquire(Grain, Request(3, LockMode.Shared)).Token > writer.Token);
     }
 
+    [Fact]
+    public void Reader_ThatJoinsTheOutdatedLeaseAfterAnEviction_GetsAHigherTokenThanTheLastWriter()
+    {
+        var lease = Hold(Standby, Request(1, LockMode.Upgradeable));
+        var writer = Acquire(Grain, Upgrade(lease));
+        Release(Grain, lease, 1);
+        var next = EvictGrain();
+        Pass(1);
+        LoseDataAndRestoreAtStandby();
+
+        Assert.True(Acquire(next, Request(3, LockMode.Shared)).Token > writer.Token);
+    }
+
+    [Fact]
+    public void Scope_WhoseOutdatedLeaseIsRestoredAfterAnEviction_DoesNotReenterIt()
+    {
+        Release(Key.Start(), Hold(Standby, InScope(1)), 1);
+        Release(Grain, Hold(Grain, Request(2)), 2);
+        var next = EvictGrain();
+        LoseDataAndRestoreAtStandby();
+
+        Assert.Equal(AnswerKind.Busy, Acquire(next, InScope(3)).Kind);
+    }
+
     /// <summary>The grain cannot remove the lease, because it does not know that all of its holds have ended.
     /// </summary>
     [Theory]
@@ -294,6 +318,14 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         {
             Key.Run(at, static rig => rig.Reclaim());
         }
+    }
+
+    /// <returns>The next machine of the key at the grain's silo.</returns>
+    private Rig EvictGrain()
+    {
+        var next = Key.Start();
+        next.Machine.InheritOutcomes(Grain.Machine.TakeOutcomes());
+        return next;
     }
 
     private void LoseDataAndRestoreAtStandby()
