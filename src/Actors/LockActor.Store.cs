@@ -66,10 +66,16 @@ public sealed partial class LockActor
         }
     }
 
-    private ValueTask<StoreReply> CallStore_NeedsTurn(in StoreEffect effect) =>
-        _activation is { IsStandby: true } standby && effect.Verb != StoreVerb.Load
-            ? (_standbyGuard ??= new()).WriteAsync(standby, effect, _machine.IsGranting, Send_NeedsTurn)
-            : Send_NeedsTurn(effect);
+    private ValueTask<StoreReply> CallStore_NeedsTurn(in StoreEffect effect)
+    {
+        if (_activation is not { IsStandby: true } standby || effect.Verb == StoreVerb.Load)
+        {
+            return Send_NeedsTurn(effect);
+        }
+
+        _table.Coordinator?.OnStandbyWriting();
+        return (_standbyGuard ??= new()).WriteAsync(standby, effect, _machine.IsGranting, Send_NeedsTurn);
+    }
 
     private ValueTask<StoreReply> Send_NeedsTurn(in StoreEffect effect)
     {

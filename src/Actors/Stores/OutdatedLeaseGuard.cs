@@ -6,9 +6,9 @@ namespace LockActors.Actors;
 /// ended that lease and granted a later one, which the data loss has hidden. The current holders are still served.
 /// </summary>
 /// <remarks>The lease admits no holder until the other silos have restored theirs, which replace it if they are later.
-/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, by another silo,
-/// or from migration state that no load has confirmed stays closed until a holder renews it. A new holder would
-/// otherwise get a token below that of the later lease.</remarks>
+/// A later lease that has ended leaves no such trace, so a lease that was restored after a silence, beside a standby,
+/// by another silo, or from migration state that no load has confirmed stays closed until a holder renews it. A new
+/// holder would otherwise get a token below that of the later lease.</remarks>
 internal struct OutdatedLeaseGuard
 {
     private static readonly StoreReply Refusal = StoreReply.Unanswered(
@@ -18,6 +18,9 @@ internal struct OutdatedLeaseGuard
 
     /// <summary>The fencing token of a lease that stays closed until it is renewed.</summary>
     private FencingToken _unproven;
+
+    /// <summary>The fencing token of a lease that was restored, and has not been renewed since.</summary>
+    private FencingToken _restored;
 
     private MigratedLoad? _migratedLoad;
 
@@ -46,12 +49,15 @@ internal struct OutdatedLeaseGuard
         var mayMeetLaterLease = OverlapsExtension(coordinator);
         var followsLoss = mayMeetLaterLease || write.IsRestore;
         var isUnconfirmedClaim = write.IsClaim && !(write.IsRestore && _migratedLoad?.Confirms(write.Token) == true);
+        _restored = followsLoss ? write.Token : _restored;
         if (write.ServesRenewal && !mayMeetLaterLease)
         {
             _unproven = default;
+            _restored = default;
         }
         else if ((followsLoss && (isUnconfirmedClaim || table.MayHaveMissedCallsSince(write.LastWrittenAt)))
-            || (isUnconfirmedClaim && coordinator.PredatesRecentLoss(write.Token)))
+            || (isUnconfirmedClaim && coordinator.PredatesRecentLoss(write.Token))
+            || (_restored == write.Token && coordinator.PredatesLossBesideStandby(write.Token)))
         {
             _unproven = write.Token;
         }

@@ -19,6 +19,13 @@ internal interface IRestoreCoordinator
     /// ended.</summary>
     bool PredatesRecentLoss(FencingToken token);
 
+    /// <summary>Whether a lease is older than a recent data loss before which a standby has written to the store. That
+    /// standby may have ended the lease without the knowledge of its grain.</summary>
+    bool PredatesLossBesideStandby(FencingToken token);
+
+    /// <summary>Reports that a standby of this silo is about to write to the store.</summary>
+    void OnStandbyWriting();
+
     /// <summary>Reports that a lease is about to be written with a TTL, or has migrated here with that much left.
     /// </summary>
     void OnWriting(TimeSpan ttl);

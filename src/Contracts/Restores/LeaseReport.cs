@@ -28,4 +28,9 @@ internal sealed record LeaseReport([property: Id(0)] SiloAddress Silo)
     /// </summary>
     [Id(5)]
     public long LongLeasesVersion { get; init; }
+
+    /// <summary>Whether a standby of the silo has written so lately that a grain may still remember a lease which that
+    /// standby has ended.</summary>
+    [Id(6)]
+    public bool HasServedAsStandby { get; init; }
 }

@@ -28,6 +28,9 @@ internal sealed class GracePeriodProlonger(
     /// <inheritdoc cref="Contracts.LeaseReport.MayHaveOutdatedLeases"/>
     public required Func<bool> MayHaveOutdatedLeases { get; init; }
 
+    /// <inheritdoc cref="Contracts.LeaseReport.HasServedAsStandby"/>
+    public required Func<bool> HasServedAsStandby { get; init; }
+
     /// <inheritdoc cref="IRestoreCoordinator.SettledLosses"/>
     public int SettledLosses => Volatile.Read(ref _settledLosses);
 
@@ -64,6 +67,10 @@ internal sealed class GracePeriodProlonger(
     public bool PredatesRecentLoss(FencingToken token) =>
         _lastLoss is { } last && token < last.FirstToken && time.Monotonic() < last.RecentUntil;
 
+    /// <inheritdoc cref="IRestoreCoordinator.PredatesLossBesideStandby"/>
+    public bool PredatesLossBesideStandby(FencingToken token) =>
+        _lastLoss is { FollowsStandby: true } && PredatesRecentLoss(token);
+
     private void OnDataLoss(DataLoss loss)
     {
         if (_running.TryAdd(loss, null))
@@ -79,12 +86,14 @@ internal sealed class GracePeriodProlonger(
         var isSettled = false;
         var firstToken = new FencingToken(time.UnixMicroseconds() - (long)loss.Age.TotalMicroseconds);
         var sharesKeys = false;
+        var followsStandby = false;
         (string Reason, TimeSpan Until)? logged = null;
         try
         {
             // The handler of a loss must not block.
             await BackgroundWork.YieldAsync().ConfigureAwait(false);
             sharesKeys = MayHaveOutdatedLeases();
+            followsStandby = HasServedAsStandby();
             while (!_isDisposed && prolongation.Advance())
             {
                 if (!isSettled && !prolongation.AwaitsRestores)
@@ -110,10 +119,11 @@ internal sealed class GracePeriodProlonger(
                 Interlocked.Increment(ref _settledLosses);
             }
 
-            if (!loss.IsFirstContact && (sharesKeys || prolongation.MayHaveOutdatedLeases))
+            followsStandby |= prolongation.FollowsStandby;
+            if (!loss.IsFirstContact && (sharesKeys || followsStandby || prolongation.MayHaveOutdatedLeases))
             {
                 // A restored lease that has no holder expires within a TTL, and a claim can double that.
-                _lastLoss = new(firstToken, horizon.ValidUntil(horizon.ValidUntil(time.Monotonic())));
+                _lastLoss = new(firstToken, horizon.ValidUntil(horizon.ValidUntil(time.Monotonic())), followsStandby);
             }
 
             Interlocked.Increment(ref _endedExtensions);
@@ -139,5 +149,5 @@ internal sealed class GracePeriodProlonger(
     }
 
     /// <param name="FirstToken">The lowest fencing token of a lease that was granted afterwards.</param>
-    private sealed record LastLoss(FencingToken FirstToken, TimeSpan RecentUntil);
+    private sealed record LastLoss(FencingToken FirstToken, TimeSpan RecentUntil, bool FollowsStandby);
 }

@@ -56,6 +56,9 @@ internal sealed class GraceProlongation : IDisposable
     /// <summary>Whether another silo may have restored a lease that had ended.</summary>
     public bool MayHaveOutdatedLeases { get; private set; }
 
+    /// <summary>Whether another silo has lately served as a standby.</summary>
+    public bool FollowsStandby { get; private set; }
+
     /// <summary>Why the grace period is extended for all processes, and until when; null while it is not.</summary>
     public (string Reason, TimeSpan Until)? Announced { get; private set; }
 
@@ -130,6 +133,7 @@ internal sealed class GraceProlongation : IDisposable
         _unrestored.Remove(report.Silo);
         _unclaimedUntil = Later(_unclaimedUntil, _time.Monotonic() + report.UnclaimedFor);
         MayHaveOutdatedLeases |= report.MayHaveOutdatedLeases;
+        FollowsStandby |= report.HasServedAsStandby;
     }
 
     private sealed class UnrestoredSilo

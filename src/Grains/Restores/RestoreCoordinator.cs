@@ -32,6 +32,7 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
     private readonly ITimer _membershipTimer;
     private readonly ITimer _handOverTimer;
     private bool _isChecking;
+    private long _standbyWroteAt = TimeMath.LongAgo.Ticks;
 
     /// <param name="time">The system's clock, also where a test controls the clock of its leases.</param>
     public RestoreCoordinator(
@@ -56,6 +57,7 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
         {
             Predecessors = new(active, _horizon.UnclaimedUntil),
             MayHaveOutdatedLeases = MayHaveOutdatedLeases,
+            HasServedAsStandby = HasServedAsStandby,
         };
         OnOwnerLost(earlier.EndedAgo);
         _membershipTimer = CreateTimer(ReadMembership, MembershipPoll);
@@ -84,6 +86,10 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
 
     public bool PredatesRecentLoss(FencingToken token) => _prolonger.PredatesRecentLoss(token);
 
+    public bool PredatesLossBesideStandby(FencingToken token) => _prolonger.PredatesLossBesideStandby(token);
+
+    public void OnStandbyWriting() => Volatile.Write(ref _standbyWroteAt, _time.Monotonic().Ticks);
+
     public void OnWriting(TimeSpan ttl)
     {
         if (_horizon.LongLeases.OnWriting(ttl))
@@ -108,7 +114,11 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
     /// <inheritdoc cref="ISiloRestoreGrain.ReportIfRestoredAsync"/>
     public async Task<LeaseReport?> ReportIfRestoredAsync(string serverId) =>
         await _store.ReachesAsync(serverId).ConfigureAwait(false) && _table.HasRestoredLeases
-            ? _horizon.CreateReport(_peers.Self) with { MayHaveOutdatedLeases = MayHaveOutdatedLeases() }
+            ? _horizon.CreateReport(_peers.Self) with
+            {
+                MayHaveOutdatedLeases = MayHaveOutdatedLeases(),
+                HasServedAsStandby = HasServedAsStandby(),
+            }
             : null;
 
     /// <summary>Tells the other silos whether they have claimed all leases of this one. Without that report, they count
@@ -141,6 +151,14 @@ internal sealed class RestoreCoordinator : IRestoreCoordinator, IDisposable
     private bool MayHaveOutdatedLeases() => !_table.FormerOwners.IsEmpty
         || _table.MayHaveMissedCallsSince(_table.Time.Monotonic() - LockRequest.DefaultTtl)
         || _table.Index.All().Any(static actor => actor.Activation is { IsStandby: true });
+
+    /// <inheritdoc cref="LeaseReport.HasServedAsStandby"/>
+    private bool HasServedAsStandby()
+    {
+        var wroteAt = new TimeSpan(Volatile.Read(ref _standbyWroteAt));
+        var longest = Drift.GrantorDeadline(wroteAt, _table.Limits.MaxTtl);
+        return _time.Monotonic() < TimeMath.Earlier(_horizon.ValidUntil(wroteAt), longest);
+    }
 
     private async Task AwaitClaimsAsync(CancellationToken cancellationToken)
     {

@@ -18,6 +18,7 @@ public sealed class GracePeriodWarningTests
         {
             Predecessors = new([First, Second], TimeSpan.MinValue),
             MayHaveOutdatedLeases = static () => false,
+            HasServedAsStandby = static () => false,
         };
         prolonger.Start();
         horizon.OnOwnerLost(clock.Now);

@@ -233,6 +233,19 @@ public sealed class GraceProlongationTests
         Assert.Equal(sharesKeys, _prolongation.MayHaveOutdatedLeases);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Loss_FollowsAStandby_OnlyIfASiloReportsOne(bool hasServed)
+    {
+        _peers.ReportOf = silo => new(silo) { HasServedAsStandby = hasServed && silo.Equals(First) };
+        LoseData();
+
+        Assert.False(IsProlongedAfter(0));
+
+        Assert.Equal(hasServed, _prolongation.FollowsStandby);
+    }
+
     [Fact]
     public void FirstContact_BesideAPredecessorThatHasCrashedUnnoticed_WaitsForItsLeases()
     {

@@ -77,6 +77,21 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
     }
 
+    /// <summary>The silo learns of the standby only from the other silos' answers, after its own restore.</summary>
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public async Task Lease_ThatWasRestoredBesideAStandby_AdmitsNoHolderUntilItIsRenewed(LockMode mode)
+    {
+        var held = (await TryAsync(mode)).Grant!;
+        Restore();
+        _coordinator.HasLossBesideStandby = true;
+
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(mode)).Outcome);
+
+        Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(mode)).Outcome);
+    }
+
     [Fact]
     public async Task Reentry_ThatWasRefusedAndRepeated_IsNotConfirmedUntilTheLeaseIsRenewed()
     {
@@ -206,11 +221,17 @@ public sealed class OutdatedLeaseTests : IDisposable
 
         public bool HasRecentLoss { get; set; }
 
+        public bool HasLossBesideStandby { get; set; }
+
         public bool HasUnnoticedLoss { get; set; }
 
         public int EndedExtensions => EndsExtensionsAllTheTime ? ++field : field;
 
         public bool PredatesRecentLoss(FencingToken token) => HasRecentLoss;
+
+        public bool PredatesLossBesideStandby(FencingToken token) => HasLossBesideStandby;
+
+        public void OnStandbyWriting() => throw new NotSupportedException();
 
         public void OnWriting(TimeSpan ttl)
         {
