@@ -111,6 +111,11 @@ internal sealed class Checker
         OnLost(claim);
     }
 
+    /// <summary>The client releases the locks of a grain that has been deactivated, which only their handles show. They
+    /// cannot be read during a pause.</summary>
+    public void OnPausing(Node process) =>
+        _history.Claims.FindAll(claim => claim.Caller.Node == process && !claim.Caller.IsRunning).ForEach(Read);
+
     public void OnLost(Claim claim)
     {
         _world.Trail?.Add($"{claim} is told that it has LOST the lock");

@@ -151,6 +151,7 @@ internal sealed class FaultInjector(World world)
         if (silo.Node is { IsFrozen: false, IsGone: false })
         {
             Record(Switch.SiloPauses, duration, silo.Node);
+            world.Checker.OnPausing(silo.Node);
             silo.Node.Freeze(duration);
             silo.Node.Run(() => world.Trail?.Add($"{silo} RESUMES"));
             DeclareDeadIfSilentFor(silo, duration, learnsAfter: world.Simulator.Between(0.05, 1));
