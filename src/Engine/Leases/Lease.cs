@@ -36,6 +36,10 @@ internal struct Lease
     /// <summary>When it has expired even if an extension that this machine has not seen succeed was applied.</summary>
     public TimeSpan MayLastUntil;
 
+    /// <summary>When it expires according to the activation that it has migrated from, or null. A replica may have
+    /// missed the renewal that promised this.</summary>
+    public TimeSpan? MigratedUntil;
+
     /// <summary>The holder that the store records for recovery. Of several holders it is the first.</summary>
     public HolderName Holder;
     public ReentrancyScope Scope;
@@ -270,6 +274,7 @@ internal struct Lease
             GrantedAt = GrantedAt,
             Deadline = Later(Deadline, found.Deadline),
             MayLastUntil = MayLastUntil,
+            MigratedUntil = MigratedUntil,
         };
     }
 

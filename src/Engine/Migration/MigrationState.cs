@@ -80,6 +80,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         var exported = Left.Lease!;
         lease.On(LeaseEvent.HandedOver);
         lease.GrantedAt = At - Left.HeldFor;
+        lease.MigratedUntil = LeaseUntil;
         if (holders.Only is { } only)
         {
             Complete(ref lease, only, exported, withHolds);

@@ -1,0 +1,30 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>A replica that has missed a renewal is promoted while the key migrates. The next activation loads the
+/// shorter lease before it learns of the data loss.</summary>
+public sealed class RenewalMissedByReplicaTests : GrainAndStandby
+{
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Lease_IsRestoredForTheTimeThatHasMigrated(LockMode mode)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+        var replica = Key.Store.Copy();
+        Pass(25);
+        Renew(Grain, lease);
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(replica);
+        var found = replica.Load(Key.Now).Lease! with { MayHaveEnded = mode != LockMode.Exclusive };
+        Key.Run(next, rig => rig.Load(found, replica.Fence));
+
+        Key.Run(next, static rig => rig.Reclaim());
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, Acquire(next, Request(2)).Kind);
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+        Renew(next, lease);
+    }
+}
