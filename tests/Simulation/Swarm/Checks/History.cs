@@ -24,6 +24,10 @@ internal sealed class History(World world)
     public IEnumerable<Claim> Holders => Claims.Where(claim => claim.State switch
     {
         ClaimState.Held when !claim.Caller.Node.IsFrozen => claim.Held!.ValidFor > TimeSpan.Zero,
+
+        // The client releases the lock of a grain that is deactivated before its detach has completed.
+        ClaimState.Detaching when claim.Caller is { IsRunning: false, Node.IsFrozen: false } =>
+            claim.Held!.ValidFor > TimeSpan.Zero,
         ClaimState.Held or ClaimState.Detaching or ClaimState.Detached => Now < claim.ValidUntil && Now < claim.LostAt,
         _ => false,
     });
