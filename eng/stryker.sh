@@ -54,8 +54,8 @@ case $part in
     # The tests with real clusters would take minutes for each mutant.
     project=Grains tests=Grains.Tests left_out='**/*.cs;../../samples/**/*.cs'
     kept='Standby/Rules/*.cs;Support/SiloServices.cs'
-    files=(Standby/{DataLossGuard,KeyLocator,PeerSilos,StandbyActors,StandbyAdmission}.cs
-      Compatibility/LeaseEndingRelay.cs)
+    files=(Standby/{DataLossGuard,KeyLocator,LeaseEndingRelay,PeerSilos,StandbyActors,StandbyAdmission}.cs
+      Compatibility/OutdatedSilos.cs)
     ;;
   router)
     # These tests use a SimClock and fake routes. The simulation and the real clusters would take minutes.

@@ -71,7 +71,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
 
         if (Actor.Activation is { IsStandby: true })
         {
-            request = request with { Standby = _silo.StandbyKind };
+            request = request with { Standby = StandbyKind.Plain };
         }
 
         if (request.AlwaysConfirms && request.Hold < LockRequest.OverdueAfter && MayBeLastPoll(call, request)

@@ -13,11 +13,10 @@ internal readonly record struct GatewayBuckets(int Count)
 
     /// <summary>Finds an id that passes the same gateway as a grain.</summary>
     /// <param name="candidate">Returns another id for each number.</param>
-    public GrainId FindBeside(GrainId grain, Func<int, GrainId> candidate) => FindIn(Of(grain), candidate);
-
-    /// <returns>The first candidate in a bucket, or any if there is none.</returns>
-    public GrainId FindIn(int bucket, Func<int, GrainId> candidate)
+    /// <returns>The first candidate in the grain's bucket, or any if there is none.</returns>
+    public GrainId FindIdOnSameGateway(GrainId grain, Func<int, GrainId> candidate)
     {
+        var bucket = Of(grain);
         for (var number = 0; ; number++)
         {
             var id = candidate(number);

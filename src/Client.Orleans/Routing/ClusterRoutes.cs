@@ -7,7 +7,7 @@ using Orleans.Metadata;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>The routes of an Orleans client or silo, of the kind that its cluster supports.</summary>
+/// <summary>The routes of an Orleans client or silo. It has none unless every silo can relay calls.</summary>
 internal sealed class ClusterRoutes : IRoutes
 {
     /// <summary>How many silos of a large cluster one survey pings from a client.</summary>
@@ -39,9 +39,7 @@ internal sealed class ClusterRoutes : IRoutes
 
     public StandbyReferences References { get; }
 
-    public bool AreAvailable => Relay || Current?.HasHintedRoutes == true;
-
-    public bool Relay => Current?.HasRelays == true && _relaying.IsAvailable;
+    public bool AreAvailable => Current?.HasRelays == true && _relaying.IsAvailable;
 
     public bool IsEntry => _self is not null && Current?.Cluster.IsHost(_self) == true;
 
@@ -49,22 +47,20 @@ internal sealed class ClusterRoutes : IRoutes
         ? _support = SupportOf(manifest)
         : _support;
 
-    public IRoute NewRoute() => Relay
-        ? new RelayedRoute(References, EntryOf($"{Random.Shared.Next()}"), _relaying.Suspend)
-        : new HintedRoute(References, _buckets);
+    public IRoute NewRoute() => new RelayedRoute(References, EntryOf($"{Random.Shared.Next()}"), _relaying.Suspend);
 
     /// <summary>Creates the pings that a survey sends besides those of its routes. A silo sends its replies through its
     /// own gateway, whichever one the call has passed. So a client pings the gateways of its overdue calls, and each
     /// silo.</summary>
     public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue)
     {
-        if (_self is not null || !Relay)
+        if (_self is not null || !AreAvailable)
         {
             return [];
         }
 
         var gateways = overdue
-            .Select(grain => _buckets.FindBeside(grain.GetGrainId(), static number => EntryOf($"{number}")))
+            .Select(grain => _buckets.FindIdOnSameGateway(grain.GetGrainId(), static number => EntryOf($"{number}")))
             .Select(id => (Func<Task>)(() => References.Get<ISiloStandbyGrain>(id).PingAsync(wasSilent: false)));
         var silos = Current!.Cluster.Hosts.Shuffle().Take(MostSiloPings)
             .Select(silo => (Func<Task>)(() => PingAsync(silo)));
@@ -76,23 +72,21 @@ internal sealed class ClusterRoutes : IRoutes
     private async Task PingAsync(SiloAddress silo) =>
         await References.ServiceOn<ISiloStandbyGrain>(silo).PingAsync(wasSilent: false).ConfigureAwait(false);
 
-    /// <summary>Finds the kinds of route that a cluster supports. A client learns of further silos up to a minute late,
+    /// <summary>Finds out whether a cluster can relay calls. A client learns of further silos up to a minute late,
     /// so one silo is enough.</summary>
     private Support SupportOf(ClusterManifest manifest)
     {
         var cluster = ClusterFeatures.Of(manifest);
         var hasRelays = cluster.CanRelay && References.CanRelay && cluster.Silos.Any(silo => !silo.Equals(_self));
-        var hasStandbys = References.CanCallStandbys && cluster.Standbys.Any(silo => !silo.Equals(_self));
-        var obstacle = HintedRoute.FindObstacle(cluster, _self);
-        var blocking = hasRelays ? cluster.Hosts.Except(cluster.Standbys).FirstOrDefault() : obstacle;
+        var hasStandbys = cluster.Standbys.Any(silo => !silo.Equals(_self));
+        var blocking = cluster.WithoutRouter.Concat(cluster.Hosts.Except(cluster.Standbys)).FirstOrDefault();
         if (hasStandbys && blocking is not null && !Interlocked.Exchange(ref _hasLoggedObstacle, true))
         {
             _log?.StandbysUnavailable(blocking);
         }
 
-        return new(manifest, cluster, hasRelays, HasHintedRoutes: hasStandbys && obstacle is null);
+        return new(manifest, cluster, hasRelays);
     }
 
-    private sealed record Support(
-        ClusterManifest Manifest, ClusterFeatures Cluster, bool HasRelays, bool HasHintedRoutes);
+    private sealed record Support(ClusterManifest Manifest, ClusterFeatures Cluster, bool HasRelays);
 }

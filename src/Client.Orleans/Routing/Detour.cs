@@ -18,8 +18,6 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
     /// <summary>Whether more calls have been unanswered than are repeated at once.</summary>
     public bool HasBacklog { get; set; }
 
-    private bool LocatesKeys => cluster.UsesStandbys || !route.Relays;
-
     /// <inheritdoc cref="KeyLocations.Forget"/>
     public void ForgetLocations() => _locations.Forget();
 
@@ -27,7 +25,7 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
     public async Task<T> CallAsync<TGrain, T>(LockKey key, Func<TGrain, ValueTask<T>> call, CallingGrain caller)
         where TGrain : IAddressable
     {
-        var grain = LocatesKeys
+        var grain = cluster.UsesStandbys
             ? route.Reach<TGrain>(
                 LockGrainTypes.StandbyType, key.Value, await _locations.OfAsync(key).ConfigureAwait(false))
             : route.Reach<TGrain>(LockGrainTypes.LockType, key.Value, silo: null);
@@ -43,14 +41,14 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
     /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>
     public async Task<RenewResult[]> RenewManyAsync(RenewCall[] calls, SiloAddress? silo)
     {
-        if (cluster is { UsesStandbys: false, Silent: [] } && (route.Relays || silo is not null))
+        if (cluster is { UsesStandbys: false, Silent: [] })
         {
             return await RenewalGrainOn(silo).RenewManyAsync(calls).ConfigureAwait(false);
         }
 
         var silos = await _locations.OfAsync(Array.ConvertAll(calls, static call => call.Key)).ConfigureAwait(false);
         var results = new RenewResult[calls.Length];
-        var marked = calls.Select(call => call with { IsForStandby = LocatesKeys });
+        var marked = calls.Select(call => call with { IsForStandby = cluster.UsesStandbys });
         await Task.WhenAll(marked.Index().GroupBy(call => silos[call.Index]).Select(async batch =>
         {
             var grain = RenewalGrainOn(batch.Key);

@@ -9,15 +9,11 @@ internal interface IRoute
     /// <summary>The standby service of the entry.</summary>
     ISiloStandbyGrain Entry { get; }
 
-    /// <summary>Whether the entry relays calls. If not, the route reaches only standbys on a given silo.</summary>
-    bool Relays { get; }
-
     /// <summary>Lets the entry ping the other silos.</summary>
     /// <exception cref="NotSupportedException">The cluster cannot use such a route now.</exception>
     Task<ClusterSurvey> SurveyAsync();
 
-    /// <summary>Returns a grain whose calls take this route. Use it in an async method, because it may set a placement
-    /// hint.</summary>
+    /// <summary>Returns a grain whose calls take this route.</summary>
     /// <param name="silo">The silo of a standby grain; null for a lock's own grain, or for the entry.</param>
     T Reach<T>(GrainType type, string key, SiloAddress? silo)
         where T : IAddressable;

@@ -6,9 +6,6 @@ internal interface IRoutes
     /// <summary>Whether calls can take another way than to their grains.</summary>
     bool AreAvailable { get; }
 
-    /// <summary>Whether new routes relay calls.</summary>
-    bool Relay { get; }
-
     /// <summary>Whether this process has lock grains, and so is the entry of every route.</summary>
     bool IsEntry { get; }
 

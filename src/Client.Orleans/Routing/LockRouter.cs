@@ -59,7 +59,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     public bool IsActive => State != RouterState.Off;
 
     /// <summary>Whether it avoids every gateway that is silent or sheds load now.</summary>
-    public bool Relays => routes.Relay && !_survey.BacksOff && _survey.Blocked is null;
+    public bool Relays => routes.AreAvailable && !_survey.BacksOff && _survey.Blocked is null;
 
     /// <summary>The detour that a call takes now.</summary>
     private Detour? CurrentDetour => _detour is { } detour && State == RouterState.OnDetour ? detour : null;

@@ -14,8 +14,6 @@ internal sealed class RelayedRoute(StandbyReferences grains, GrainId entry, Acti
 
     public ISiloStandbyGrain Entry => field ??= grains.Get<ISiloStandbyGrain>(entry);
 
-    public bool Relays => true;
-
     private ISiloRouterGrain Router => field ??= grains.Get<ISiloRouterGrain>(entry);
 
     public async Task<ClusterSurvey> SurveyAsync()

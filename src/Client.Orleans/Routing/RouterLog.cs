@@ -41,7 +41,7 @@ internal static partial class RouterLog
     public static partial void StandbysLeft(this ILogger log);
 
     [LoggerMessage(7003, LogLevel.Information,
-        "This process uses no standbys while silo {Silo} has none, so a silo that hangs blocks its locks. That silo "
+        "This process uses no standbys because of silo {Silo}, so a silo that hangs blocks its locks. That silo "
         + "needs this release of LockActors, and must not call DisableStandbys().",
         EventName = nameof(StandbysUnavailable))]
     public static partial void StandbysUnavailable(this ILogger log, SiloAddress silo);

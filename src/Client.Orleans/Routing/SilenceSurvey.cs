@@ -120,9 +120,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         return () => Interlocked.Exchange(ref open, null) ?? PingAsync(route);
     }
 
-    private static bool ShowsNoStandbys(IRoute route, Task<bool> ping) =>
-        ping.Exception?.InnerException is TypeLoadException
-        || (!route.Relays && ping is { IsCompletedSuccessfully: true, Result: false });
+    private static bool ShowsNoStandbys(Task ping) => ping.Exception?.InnerException is TypeLoadException;
 
     /// <summary>Takes over the findings of a survey that has ended in time.</summary>
     private Detour? Apply(Findings findings, Detour? current)
@@ -150,17 +148,10 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var choosing = KeepUnlessSilentAsync(current?.Route, route);
         await Task.WhenAll([asking, choosing, .. probes.Select(probe => probe.CheckAsync(() => PingAsync(route)))])
             .ConfigureAwait(false);
-        var findings = new Findings(
+        return new(
             await choosing.ConfigureAwait(false),
             await asking.ConfigureAwait(false),
             probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false }));
-        if (current is null && findings is { NeedsDetour: true, Route.Relays: false })
-        {
-            // On a route that does not relay, call filters may reject this call, which every key needs.
-            await findings.Route.Entry.LocateAsync([]).ConfigureAwait(false);
-        }
-
-        return findings;
     }
 
     /// <summary>A route that is merely slow stays, because a switch repeats every unanswered call.</summary>
@@ -200,7 +191,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var pings = pool[..FirstRoutes].Select(static route => (Route: route, Answer: PingAsync(route))).ToList();
         Task first = Task.WhenAny(pings.Select(static ping => ping.Answer));
         await first.WaitAsync(RouteTimeout / 4, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (pings.Find(static ping => ShowsNoStandbys(ping.Route, ping.Answer)).Route is { } refusing)
+        if (pings.Find(static ping => ShowsNoStandbys(ping.Answer)).Route is { } refusing)
         {
             return (refusing, []);
         }

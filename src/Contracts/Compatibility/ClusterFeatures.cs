@@ -7,16 +7,13 @@ internal sealed partial class ClusterFeatures
     /// <summary>Only the first release has grains of this type.</summary>
     private static readonly GrainType OfFirstRelease = GrainType.Create("locksilo");
 
-    private readonly (bool FirstRelease, bool OneRow, bool HoldsInMemory) _outdated;
+    private readonly (bool FirstRelease, bool OneRow) _outdated;
     private readonly (bool Entries, bool Confirmations) _typed;
 
     public bool HasFirstRelease => _outdated.FirstRelease;
 
     /// <summary>Whether a silo reads only a lock's first row in a grain storage.</summary>
     public bool HasOneRow => _outdated.OneRow;
-
-    /// <summary>Whether a silo counts the holds of a scope in memory, as release 0.9 and earlier ones do.</summary>
-    public bool HasHoldsInMemory => _outdated.HoldsInMemory;
 
     /// <summary>Whether a silo reads no ids and flags as text, as release 0.10 and earlier ones do. See
     /// <see cref="EntryValues"/>.</summary>
@@ -34,14 +31,8 @@ internal sealed partial class ClusterFeatures
         return (outdated.Count > 0, outdated.Exists(static locks => locks!.Properties.ContainsKey(StoredHolds)));
     }
 
-    private static (bool FirstRelease, bool OneRow, bool HoldsInMemory) FindOutdatedSilos(ClusterManifest cluster)
-    {
-        return (
-            cluster.AllGrainManifests.Any(static silo => silo.Grains.ContainsKey(OfFirstRelease)),
-            HasLocksWithout(SecondRows),
-            HasLocksWithout(StoredHolds));
-
-        bool HasLocksWithout(string property) => cluster.AllGrainManifests.Any(silo =>
-            silo.Grains.TryGetValue(LockGrainTypes.LockType, out var locks) && !locks.Properties.ContainsKey(property));
-    }
+    private static (bool FirstRelease, bool OneRow) FindOutdatedSilos(ClusterManifest cluster) => (
+        cluster.AllGrainManifests.Any(static silo => silo.Grains.ContainsKey(OfFirstRelease)),
+        cluster.AllGrainManifests.Any(static silo =>
+            silo.Grains.GetValueOrDefault(LockGrainTypes.LockType)?.Properties.ContainsKey(SecondRows) == false));
 }

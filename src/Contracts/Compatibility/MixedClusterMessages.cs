@@ -8,7 +8,4 @@ internal static class MixedClusterMessages
     /// <summary>The end of <see cref="GrainCallErrors.NoLockGrains"/>.</summary>
     public const string OtherSilosThatNeedGrains =
         "and on every silo that references that package in a release before 0.6";
-
-    /// <summary>The last of the reasons why a silo may have no standbys.</summary>
-    public const string PredatesStandbys = "runs a release before 0.9";
 }

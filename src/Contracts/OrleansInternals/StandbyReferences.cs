@@ -38,10 +38,6 @@ internal sealed class StandbyReferences
         }
     }
 
-    /// <summary>Whether this process may call standbys. It may not if the application's filters would see their ids.
-    /// </summary>
-    public bool CanCallStandbys => _filters is [] || CanRelay;
-
     /// <summary>Whether this process can have its calls relayed. It cannot if its reference runtime takes no filters.
     /// </summary>
     public bool CanRelay => _unfiltered is not null;

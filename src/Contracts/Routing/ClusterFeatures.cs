@@ -37,7 +37,8 @@ internal sealed partial class ClusterFeatures
         Routers = Where(static silo => silo.Interfaces.ContainsKey(RouterInterface));
         Callers = Where(static silo => silo.Interfaces.ContainsKey(LockInterface));
         _restorers = Where(static silo => silo.Interfaces.ContainsKey(RestoreInterface));
-        CanRelay = Hosts.Length > 0 && !Hosts.Union(Callers).Except(Routers).Any();
+        WithoutRouter = [.. Hosts.Union(Callers).Except(Routers)];
+        CanRelay = Hosts.Length > 0 && WithoutRouter is [];
         _outdated = FindOutdatedSilos(cluster);
         _typed = FindSilosWithoutTextEntries(cluster);
 
@@ -60,6 +61,9 @@ internal sealed partial class ClusterFeatures
 
     /// <summary>The silos that know the <see cref="ISiloRouterGrain"/>.</summary>
     public SiloAddress[] Routers { get; }
+
+    /// <summary>The silos that reference LockActors, but do not know the <see cref="ISiloRouterGrain"/>.</summary>
+    public SiloAddress[] WithoutRouter { get; }
 
     /// <summary>Whether every silo that may get a call of the <see cref="ISiloRouterGrain"/> can read it.</summary>
     public bool CanRelay { get; }

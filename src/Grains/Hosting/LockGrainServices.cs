@@ -92,10 +92,6 @@ internal sealed class LockGrainServices : IDisposable
     /// </summary>
     public Func<bool>? IsResuming { get => field ?? Table.IsResuming; init; }
 
-    /// <summary>The kind of this silo's standbys.</summary>
-    public StandbyKind StandbyKind =>
-        Features?.HasHoldsInMemory == true ? StandbyKind.BesideHoldsInMemory : StandbyKind.Plain;
-
     public TimeProvider Time => Table.Time;
 
     public IGrainRuntime Runtime { get; }

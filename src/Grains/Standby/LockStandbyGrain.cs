@@ -14,15 +14,16 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
 
     private bool IsStandby => Actor.Activation is { IsStandby: true };
 
-    /// <summary>Whether another silo may not learn of a release or a revoke from the store.</summary>
-    private bool RelaysAllEndings => Silo.StandbyKind == StandbyKind.BesideHoldsInMemory || !Silo.Table.RecordsHolders;
+    /// <summary>Whether every release and revoke must be forwarded to the other silos. They cannot learn of it from a
+    /// store that does not list the holders.</summary>
+    private bool MustForwardReleases => !Silo.Table.RecordsHolders;
 
     public override async ValueTask<ReleaseResult> ReleaseAsync(Guid leaseId, Guid? requestId)
     {
         var isStandby = IsStandby;
         var result = await base.ReleaseAsync(leaseId, requestId);
         if (isStandby && result.Outcome == ReleaseOutcome.Released
-            && (RelaysAllEndings || Actor.Read(static machine => machine.HasUnknownHolders)))
+            && (MustForwardReleases || Actor.Read(static machine => machine.HasUnknownHolders)))
         {
             actors.OnEnded(new(Key.Value) { LeaseId = leaseId, RequestId = requestId });
         }
@@ -32,7 +33,9 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
 
     public override async ValueTask<RevokeOutcome> RevokeAsync(long? token, string? by, string? reason)
     {
-        var held = IsStandby && RelaysAllEndings ? token ?? (await Actor.DescribeAsync())?.Holder?.Token.Value : null;
+        var held = IsStandby && MustForwardReleases
+            ? token ?? (await Actor.DescribeAsync())?.Holder?.Token.Value
+            : null;
         var outcome = await base.RevokeAsync(token, by, reason);
         if (held is not null && outcome == RevokeOutcome.Revoked)
         {

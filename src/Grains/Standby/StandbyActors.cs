@@ -177,7 +177,7 @@ internal sealed class StandbyActors(
     {
         public bool IsStandby => true;
 
-        public bool MayGrant => owner.Admission.HasSafeStore;
+        public bool MayGrant => owner.Admission.MayGrant;
 
         public void Push(in Answer answer) => owner.Push(answer, key);
 

@@ -8,6 +8,7 @@ internal sealed class StandbyAdmission(
     IServiceProvider services,
     LockGrainServices silo,
     PeerSilos peers,
+    OutdatedSilos outdated,
     DataLossGuard dataLoss,
     StoreMismatches mismatches,
     StandbyCallFilter filter,
@@ -17,8 +18,9 @@ internal sealed class StandbyAdmission(
 
     public bool MayServe => WhyNotHere is null;
 
-    /// <summary>Whether the store excludes the holders of all silos, and has all of their leases.</summary>
-    public bool HasSafeStore => WhyStoreIsUnsafe is null;
+    /// <summary>Whether the store excludes the holders of all silos and has all of their leases, and every silo
+    /// respects what a standby writes. It also applies to the waiters that a standby has already queued.</summary>
+    public bool MayGrant => WhyUnsafe is null;
 
     /// <summary>What keeps all silos from serving standbys now, as far as this one knows; null if nothing does.
     /// </summary>
@@ -31,21 +33,23 @@ internal sealed class StandbyAdmission(
         ?? (peers.Active.Any() ? null : "no other silo has lock grains")
         ?? WhyUnproven(peers.Active.FirstOrDefault(other => !peers.SharesStoreWith(other)));
 
+    /// <summary>Whether standbys are enabled, and have the lease store that they need.</summary>
+    public bool IsConfigured => _isEnabled && silo.Table.Store.IsDurable;
+
     /// <summary>What the silo's setup does that rules standbys out, although they are enabled; null if nothing does.
     /// </summary>
-    public string? SetupProblem => !_isEnabled || !silo.Table.Store.IsDurable ? null
-        : !references.CanCallStandbys ? "this version of Orleans is not supported; update the LockActors packages"
+    public string? SetupProblem => !IsConfigured ? null
+        : !references.CanRelay ? "this version of Orleans is not supported; update the LockActors packages"
         : !filter.IsFirst ? "a call filter was inserted ahead of that of LockActors; add it before AddLockGrains()"
         : null;
 
     private string? WhyNotHere => (_isEnabled ? null : "DisableStandbys() or the setting Standby has turned them off")
-        ?? WhyStoreIsUnsafe
+        ?? WhyUnsafe
         ?? SetupProblem
-        ?? (peers.WithoutStandbys is { } other
-            ? $"silo {other.Endpoint} is starting, has turned them off, or {MixedClusterMessages.PredatesStandbys}"
-            : null);
+        ?? (peers.WithoutStandbys is { } other ? $"silo {other.Endpoint} is starting, or has turned them off" : null);
 
-    private string? WhyStoreIsUnsafe => !silo.Table.Store.IsDurable ? "leases are in memory"
+    private string? WhyUnsafe => !silo.Table.Store.IsDurable ? "leases are in memory"
+        : outdated.WhyNoStandbys is { } reason ? reason
         : mismatches.Findings.Count > 0 ? "the silos use different lease stores"
         : dataLoss.MayLackLeases ? "the lease store may have lost data, which not every silo has restored yet"
         : WhyUnproven(peers.FailingOnUnknownStore);

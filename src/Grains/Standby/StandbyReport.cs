@@ -3,16 +3,21 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>Tells operators whether this silo is ready to be a standby: with a gauge, and with a warning at startup if
-/// its setup rules that out.</summary>
+/// <summary>Tells operators whether this silo is ready to be a standby: with a gauge, and with a warning if its
+/// setup or another silo's version rules that out.</summary>
 internal sealed class StandbyReport(IServiceProvider services) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
+    private readonly CancellationTokenSource _stopping = new();
     private IDisposable? _gauge;
 
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(nameof(StandbyReport), ServiceLifecycleStage.Active, StartAsync);
 
-    public void Dispose() => _gauge?.Dispose();
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _gauge?.Dispose();
+    }
 
     private Task StartAsync(CancellationToken cancellationToken)
     {
@@ -21,6 +26,11 @@ internal sealed class StandbyReport(IServiceProvider services) : ILifecycleParti
         if (admission.SetupProblem is { } problem)
         {
             log.StandbysRuledOut(problem);
+        }
+        else if (admission.IsConfigured)
+        {
+            _ = services.GetRequiredService<OutdatedSilos>().WatchAsync(log.StandbysRuledOut, _stopping.Token)
+                .Observed();
         }
 
         if (!RuntimePing.IsSupported)

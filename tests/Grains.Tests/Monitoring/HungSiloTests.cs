@@ -25,12 +25,11 @@ public sealed class HungSiloTests : IAsyncLifetime
     public Task DisposeAsync() => Cluster.DisposeAsync().AsTask();
 
     [RedisTheory]
-    [InlineData(3, true, null)]
-    [InlineData(3, false, null)]
-    [InlineData(0, true, "DisableStandbys() or the setting Standby has turned them off")]
-    public async Task Cluster_WithAHungSilo_SaysWhetherStandbysServeIt(int withStandbys, bool relays, string? whyNot)
+    [InlineData(3, null)]
+    [InlineData(0, "DisableStandbys() or the setting Standby has turned them off")]
+    public async Task Cluster_WithAHungSilo_SaysWhetherStandbysServeIt(int withStandbys, string? whyNot)
     {
-        (Cluster.SilosWithStandbys, Cluster.Relays) = (withStandbys, relays);
+        Cluster.SilosWithStandbys = withStandbys;
         await Cluster.StartAsync();
         Cluster.Pause();
 

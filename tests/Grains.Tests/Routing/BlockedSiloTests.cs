@@ -75,10 +75,6 @@ public sealed class BlockedSiloTests : IDisposable
 
         public bool AreAvailable => true;
 
-        public bool Relay => true;
-
-        public bool Relays => true;
-
         public bool IsEntry => true;
 
         public ISiloStandbyGrain Entry => throw new NotSupportedException();

@@ -33,8 +33,8 @@ internal sealed class PausingCluster : IAsyncDisposable
     /// <summary>The silo without lock grains, like a web front end. Default: none.</summary>
     public int? Web { get; set; }
 
-    /// <summary>False hides the routers from the manifests, as in release 0.9.</summary>
-    public bool Relays { get; set; } = true;
+    /// <summary>The silo whose manifest lacks the router, as in release 0.9. Default: none.</summary>
+    public int? SiloOfRelease09 { get; set; }
 
     public bool AwaitsComparison { get; set; } = true;
 
@@ -127,6 +127,10 @@ internal sealed class PausingCluster : IAsyncDisposable
             () => peers.All(static silo => silo.Active.All(silo.SharesStoreWith)), "the compared stores", Patience);
         Service = new(Client);
     }
+
+    public Task<InProcessSiloHandle> AddSiloAsync() => _cluster!.StartAdditionalSiloAsync();
+
+    public Task RemoveSiloAsync(InProcessSiloHandle silo) => _cluster!.StopSiloAsync(silo);
 
     public IGrainFactory GrainsOf(int silo) => Silos[silo].ServiceProvider.GetRequiredService<IGrainFactory>();
 
@@ -241,7 +245,7 @@ internal sealed class PausingCluster : IAsyncDisposable
             AddLockGrains(silo);
         }
 
-        if (!Relays)
+        if (Silos.Count == SiloOfRelease09)
         {
             silo.Services.PostConfigure<GrainTypeOptions>(static types =>
                 types.Interfaces.Remove(typeof(ISiloRouterGrain)));

@@ -23,16 +23,12 @@ public sealed class StandbyTests : IAsyncLifetime
     public Task DisposeAsync() => Cluster.DisposeAsync().AsTask();
 
     [RedisTheory]
-    [InlineData(StoreKind.Redis, false, true)]
-    [InlineData(StoreKind.Redis, true, true)]
-    [InlineData(StoreKind.Redlock, false, true)]
-    [InlineData(StoreKind.GrainStorage, false, true)]
-    [InlineData(StoreKind.Redis, false, false)]
-    [InlineData(StoreKind.Redis, true, false)]
-    public async Task Locks_OfASilentSilo_AreServedInEveryModeAndReturn(
-        StoreKind store, bool isCallerInSilo, bool relays)
+    [InlineData(StoreKind.Redis, false)]
+    [InlineData(StoreKind.Redis, true)]
+    [InlineData(StoreKind.Redlock, false)]
+    [InlineData(StoreKind.GrainStorage, false)]
+    public async Task Locks_OfASilentSilo_AreServedInEveryModeAndReturn(StoreKind store, bool isCallerInSilo)
     {
-        Cluster.Relays = relays;
         await Cluster.StartAsync(store);
         var grains = isCallerInSilo
             ? Cluster.GrainsOf(1)
@@ -69,12 +65,9 @@ public sealed class StandbyTests : IAsyncLifetime
         }
     }
 
-    [RedisTheory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Calls_BesideASilentGateway_ReachTheActorsOfTheirGrains(bool relays)
+    [RedisFact]
+    public async Task Calls_BesideASilentGateway_ReachTheActorsOfTheirGrains()
     {
-        Cluster.Relays = relays;
         await Cluster.StartAsync();
         var keys = Enumerable.Range(0, 30).Select(static number => (LockKey)$"k{number}").ToList();
         var leases = await Task.WhenAll(keys.Select(key => Cluster.TakeOnAsync(0, key)));
@@ -86,28 +79,6 @@ public sealed class StandbyTests : IAsyncLifetime
         var replies = await Task.WhenAll(keys.Zip(leases, (key, id) => Service.RenewAsync(key, id, Ttl).AsTask()));
         Assert.All(replies, static reply => Assert.Equal(RenewOutcome.Renewed, reply.Outcome));
         Assert.Equal(0, Cluster.TableOf(1).Index.Count + Cluster.TableOf(2).Index.Count);
-    }
-
-    [RedisFact]
-    public async Task Acquire_OfANewKeyBesideASilentGatewayOfRelease09_FirstActivatesItsGrain()
-    {
-        Cluster.Relays = false;
-        await Cluster.StartAsync();
-
-        // Orleans itself gives up a gateway that is paused before the client has connected to it.
-        await Task.WhenAll(Enumerable.Range(0, 30).Select(key => Service.AcquireAsync($"{key}", Request()).AsTask()));
-        Cluster.PauseGateway();
-        await Cluster.UntilSwitchedAsync();
-
-        await Poll.UntilAsync(
-            async () =>
-            {
-                Cluster.Calls.Clear();
-                await Service.AcquireAsync($"{Guid.NewGuid()}", Request());
-                return Cluster.Calls.First() is { IsAtStandby: false, Method: nameof(ILockGrain.DescribeAsync) };
-            },
-            "the activation",
-            Patience);
     }
 
     [RedisTheory]
@@ -438,23 +409,6 @@ public sealed class StandbyTests : IAsyncLifetime
         Assert.Null((await Service.AcquireAsync("reentered", again)).Grant);
         Assert.Equal(RenewOutcome.Lost, (await Service.ConfirmAsync("confirmed", confirmed)).Outcome);
         Assert.Equal(LockOutcome.Granted, (await Service.AcquireAsync("free", Request())).Outcome);
-    }
-
-    [RedisFact]
-    public async Task Standbys_OfRelease09BesideASiloWithoutLockGrains_ServeOnlyCallsThatAvoidIt()
-    {
-        Cluster.Web = 2;
-        Cluster.Relays = false;
-        await Cluster.StartAsync();
-        using var service = new OrleansLockService(Cluster.GrainsOf(1));
-        await service.ReleaseAsync(Key, await Cluster.TakeOnAsync(0, Key));
-
-        Cluster.Pause();
-
-        Assert.Equal(LockOutcome.Granted, (await service.AcquireAsync(Key, Request())).Outcome);
-        Assert.False(LockRouter.Of(Cluster.GrainsOf(2).GetGrain<ILockGrain>(Key))!.IsActive);
-        Assert.False(Cluster.Router.IsActive);
-        Assert.Contains(Cluster.Log.All, static line => line.Contains("uses no standbys", StringComparison.Ordinal));
     }
 
     [RedisFact]

@@ -149,7 +149,7 @@ internal static class RollingUpgrade
             if (pauses is not null && silo == silos[1])
             {
                 Console.WriteLine($"Silo 2, of {silo.Version}: paused at {Since(Now())}.");
-                await pauses.PauseAsync(silo, silos);
+                await pauses.PauseAsync(silo);
             }
         }
 

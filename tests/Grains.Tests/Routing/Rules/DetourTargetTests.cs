@@ -17,18 +17,16 @@ public sealed class DetourTargetTests
         Array.ConvertAll(Keys, static key => new RenewCall { Key = key, LeaseId = default, Ttl = default });
 
     [Theory]
-    [InlineData(false, true, false)]
-    [InlineData(true, true, true)]
-    [InlineData(false, false, true)]
-    public async Task Call_OnADetour_NeedsAStandbyUnlessItCanBeRelayedToItsGrain(
-        bool isSilent, bool relays, bool needsStandby)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Call_OnADetour_NeedsAStandbyUnlessItCanBeRelayedToItsGrain(bool isSilent)
     {
-        var call = NewDetour(isSilent ? OneSilent : Healthy, relays)
+        var call = NewDetour(isSilent ? OneSilent : Healthy)
             .CallAsync<Target, Target>("2", ValueTask.FromResult, caller: default);
         _clock.Advance(1);
 
         Assert.Equal(
-            needsStandby ? new(LockGrainTypes.StandbyType, "2", Silos[2]) : new(LockGrainTypes.LockType, "2", null),
+            isSilent ? new(LockGrainTypes.StandbyType, "2", Silos[2]) : new(LockGrainTypes.LockType, "2", null),
             await call.Soon());
     }
 
@@ -38,14 +36,13 @@ public sealed class DetourTargetTests
         await NewDetour(OneSilent).CallSiloAsync<Target, Target>(Silos[1], "key", ValueTask.FromResult));
 
     [Theory]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    [InlineData(false, true)]
-    public async Task Batch_WhileOnlyAGatewayIsSilent_StaysWhole(bool relays, bool isSiloKnown)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Batch_WhileOnlyAGatewayIsSilent_StaysWhole(bool isSiloKnown)
     {
         var silo = isSiloKnown ? Silos[0] : null;
 
-        await NewDetour(Healthy, relays).RenewManyAsync(Renewals, silo);
+        await NewDetour(Healthy).RenewManyAsync(Renewals, silo);
 
         var (target, calls) = Assert.Single(_routes.Batches);
         Assert.Equal(silo, target.Silo);
@@ -53,21 +50,19 @@ public sealed class DetourTargetTests
     }
 
     [Theory]
-    [InlineData(nameof(OneSilent), true, true)]
-    [InlineData(nameof(OneCutOff), true, true)]
-    [InlineData(nameof(WithoutStandbys), true, false)]
-    [InlineData(nameof(Healthy), false, true)]
-    public async Task Batch_WhoseKeysMustBeLocated_IsDividedAmongTheirSilos(string found, bool relays, bool isMarked)
+    [InlineData(nameof(OneSilent), true)]
+    [InlineData(nameof(OneCutOff), true)]
+    [InlineData(nameof(WithoutStandbys), false)]
+    public async Task Batch_WhoseKeysMustBeLocated_IsDividedAmongTheirSilos(string found, bool isMarked)
     {
         var cluster = found switch
         {
             nameof(OneSilent) => OneSilent,
             nameof(OneCutOff) => OneCutOff,
-            nameof(WithoutStandbys) => WithoutStandbys,
-            _ => Healthy,
+            _ => WithoutStandbys,
         };
 
-        var results = await NewDetour(cluster, relays).RenewManyAsync(Renewals, silo: null);
+        var results = await NewDetour(cluster).RenewManyAsync(Renewals, silo: null);
 
         Assert.Equal(Keys, results.Select(static result => result.Message));
         Assert.Equal(
@@ -75,9 +70,5 @@ public sealed class DetourTargetTests
         Assert.All(_routes.Batches.SelectMany(static it => it.Calls), it => Assert.Equal(isMarked, it.IsForStandby));
     }
 
-    private Detour NewDetour(ClusterSurvey cluster, bool relays = true)
-    {
-        _routes.Relay = relays;
-        return new(_routes.NewRoute(), cluster, _clock);
-    }
+    private Detour NewDetour(ClusterSurvey cluster) => new(_routes.NewRoute(), cluster, _clock);
 }

@@ -19,8 +19,6 @@ internal sealed class FakeRoutes : IRoutes
 
     public bool AreAvailable { get; set; } = true;
 
-    public bool Relay { get; set; } = true;
-
     public bool IsEntry { get; set; }
 
     /// <summary>Gets the number of the route.</summary>
@@ -36,9 +34,6 @@ internal sealed class FakeRoutes : IRoutes
     /// <summary>The number of the route of each ping.</summary>
     public ConcurrentQueue<int> Pings { get; } = new();
 
-    /// <summary>The keys of each call that has asked for their silos.</summary>
-    public ConcurrentQueue<string[]> Located { get; } = new();
-
     /// <summary>The grains whose gateways the last survey has pinged.</summary>
     public IAddressable[] Suspects { get; private set; } = [];
 
@@ -46,7 +41,7 @@ internal sealed class FakeRoutes : IRoutes
 
     public static int NumberOf(IRoute route) => ((Route)route).Number;
 
-    public IRoute NewRoute() => new Route(this, Interlocked.Increment(ref _created) - 1, Relay);
+    public IRoute NewRoute() => new Route(this, Interlocked.Increment(ref _created) - 1);
 
     public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue)
     {
@@ -68,11 +63,9 @@ internal sealed class FakeRoutes : IRoutes
         }
     }
 
-    private sealed class Route(FakeRoutes routes, int number, bool relays) : IRoute
+    private sealed class Route(FakeRoutes routes, int number) : IRoute
     {
         public int Number => number;
-
-        public bool Relays => relays;
 
         public ISiloStandbyGrain Entry { get; } = new FakePeer(1)
         {
@@ -81,11 +74,7 @@ internal sealed class FakeRoutes : IRoutes
                 routes.Pings.Enqueue(number);
                 return routes.OnPing(number);
             },
-            OnLocate = keys =>
-            {
-                routes.Located.Enqueue(keys);
-                return Array.ConvertAll(keys, key => routes.StandbyOf(key));
-            },
+            OnLocate = keys => Array.ConvertAll(keys, key => routes.StandbyOf(key)),
         };
 
         public Task<ClusterSurvey> SurveyAsync() => routes.OnSurvey();

@@ -202,7 +202,7 @@ public sealed class LockRouterTests
     [InlineData(true, false, 1)]
     public async Task Call_ThatEveryGatewaySheds_TriesAtMostThreeMore(bool avoidsShedding, bool relays, int attempts)
     {
-        _rig.Routes.Relay = relays;
+        _rig.Routes.AreAvailable = relays;
         var call = _rig.CallAsync(avoidsShedding: avoidsShedding);
 
         for (var attempt = 0; attempt < attempts; attempt++)

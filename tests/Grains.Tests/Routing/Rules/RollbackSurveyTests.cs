@@ -29,16 +29,14 @@ public sealed class RollbackSurveyTests : IDisposable
 
     public void Dispose() => _services.Dispose();
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Survey_OfAClusterWithAnEarlierRelease_SendsFewPings(bool isGatewayOfThatRelease)
+    [Fact]
+    public async Task Survey_ThroughAGatewayWithoutStandbys_SendsFewPings()
     {
-        _answer = isGatewayOfThatRelease ? Task.FromException<bool>(new TypeLoadException()) : Task.FromResult(false);
+        _answer = Task.FromException<bool>(new TypeLoadException());
 
         Assert.Null(await _survey.RunAsync(current: null));
 
-        Assert.Equal((3, true), (_pings, _survey.BacksOff));
+        Assert.Equal((3, true, false), (_pings, _survey.BacksOff, _routes.AreAvailable));
     }
 
     [Fact]
@@ -50,14 +48,13 @@ public sealed class RollbackSurveyTests : IDisposable
     }
 
     [Fact]
-    public async Task Survey_OfAClusterThatNoLongerRelays_FallsBackToHints()
+    public async Task Survey_OfAClusterThatNoLongerRelays_TurnsTheRoutesOff()
     {
-        _routes.Relay = true;
         _answer = Task.FromResult(false);
 
         Assert.Null(await _survey.RunAsync(current: null));
 
-        Assert.All(_survey.RandomRoutes, static route => Assert.False(route.Relays));
+        Assert.False(_routes.AreAvailable);
     }
 
     private Task<bool> OnPingAsync()
@@ -68,15 +65,11 @@ public sealed class RollbackSurveyTests : IDisposable
 
     private sealed class RealRoutes(StandbyReferences grains) : IRoutes
     {
-        public bool AreAvailable => true;
-
-        public bool Relay { get; set; }
+        public bool AreAvailable { get; private set; } = true;
 
         public bool IsEntry => false;
 
-        public IRoute NewRoute() => Relay
-            ? new RelayedRoute(grains, GrainId.Create("entry", "0"), () => Relay = false)
-            : new HintedRoute(grains, new(Count: 8));
+        public IRoute NewRoute() => new RelayedRoute(grains, GrainId.Create("entry", "0"), () => AreAvailable = false);
 
         public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue) => [];
     }

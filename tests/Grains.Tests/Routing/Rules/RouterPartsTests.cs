@@ -99,7 +99,8 @@ public sealed class RouterPartsTests
     {
         var grain = GrainId.Create("lock", "k");
 
-        var found = new GatewayBuckets(Count: 64).FindBeside(grain, static number => GrainId.Create("a", $"{number}"));
+        var found = new GatewayBuckets(Count: 64)
+            .FindIdOnSameGateway(grain, static number => GrainId.Create("a", $"{number}"));
 
         Assert.Equal(grain.GetHashCode() & 63, found.GetHashCode() & 63);
     }
@@ -108,8 +109,10 @@ public sealed class RouterPartsTests
     public void Search_ForABucketThatNoIdHas_Ends()
     {
         var only = GrainId.Create("a", "0");
+        var grain = Enumerable.Range(0, 64).Select(static number => GrainId.Create("lock", $"{number}"))
+            .First(id => ((id.GetHashCode() ^ only.GetHashCode()) & 1) == 1);
 
-        Assert.Equal(only, new GatewayBuckets(Count: 2).FindIn(~only.GetHashCode() & 1, _ => only));
+        Assert.Equal(only, new GatewayBuckets(Count: 2).FindIdOnSameGateway(grain, _ => only));
     }
 
     private static SiloAddress SiloOf(string key) => SiloAddress.FromParsableString($"127.0.0.1:{key}@1");

@@ -165,21 +165,6 @@ public sealed class SilenceSurveyTests
         Assert.NotNull(await RunAsync());
     }
 
-    [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, 1)]
-    public async Task Detour_WithoutRelays_FirstChecksThatKeysCanBeLocated(bool relays, int checks)
-    {
-        _routes.Relay = relays;
-        await RunAsync();
-
-        var detour = await BeginDetourAsync();
-        Assert.Equal(checks, _routes.Located.Count);
-
-        await RunAsync(detour);
-        Assert.Equal(checks, _routes.Located.Count);
-    }
-
     [Fact]
     public async Task Survey_ThatTimesOut_KeepsTheDetourAndGetsMoreTimeUntilOneEnds()
     {

@@ -38,6 +38,46 @@ public sealed class StandbyAdmissionTests : IDisposable
         Assert.Equal(mayServe, _rig.Admission.MayServe);
     }
 
+    [Theory]
+    [InlineData(SiloStatus.ShuttingDown)]
+    [InlineData(SiloStatus.Stopping)]
+    public void Serve_BesideASiloOfRelease09_IsRefusedUntilItIsDead(SiloStatus leaving)
+    {
+        _rig.First.HasRouter = false;
+        Assert.False(_rig.Admission.MayServe);
+
+        // Orleans drops the manifest of a silo that is no longer active.
+        (_rig.First.Status, _rig.First.GrainTypes) = (leaving, null);
+        Assert.False(_rig.Admission.MayServe);
+
+        _rig.First.Status = SiloStatus.Dead;
+        Assert.True(_rig.Admission.MayServe);
+    }
+
+    [Fact]
+    public void Serve_WhileOneOfTwoSilosOfRelease09Remains_IsRefused()
+    {
+        _rig.First.HasRouter = _rig.Second.HasRouter = false;
+        Assert.False(_rig.Admission.MayServe);
+
+        _rig.First.Status = SiloStatus.Dead;
+
+        Assert.Equal($"silo {_rig.Second.Address.Endpoint} runs a release before 0.10", _rig.Admission.WhyNotReady);
+    }
+
+    [Fact]
+    public async Task Standby_WhenASiloOfRelease09Joins_StopsGranting()
+    {
+        _rig.Compare(_rig.First);
+        await _rig.SilenceAsync(_rig.First);
+        var standby = _rig.Actors.Get("k").Activation!;
+        Assert.True(standby.MayGrant);
+
+        _rig.Second.HasRouter = false;
+
+        Assert.False(standby.MayGrant);
+    }
+
     [Fact]
     public async Task Serve_ForASilentSilo_NeedsProofThatItSharesTheStore()
     {
@@ -88,6 +128,7 @@ public sealed class StandbyAdmissionTests : IDisposable
 
         await _rig.SilenceAsync(_rig.First);
 
+        Assert.Equal(hasRouter, _rig.Peers.SharesStoreWith(_rig.First.Address));
         Assert.Equal(hasRouter, _rig.Admission.MayServe);
     }
 

@@ -7,7 +7,9 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using NSubstitute;
 using NSubstitute.Extensions;
+using Orleans.CodeGeneration;
 using Orleans.Metadata;
+using Orleans.Serialization.Invocation;
 
 namespace LockActors.Grains.Tests;
 
@@ -31,7 +33,8 @@ internal sealed class StandbyRig : IDisposable
             .AddSingleton(CreateGrainFactory()).AddSingleton(_ => CreateComparer())
             .AddSingleton(all => SiloServices.Create(Substitute.For<IGrainRuntime>(), _clock, store, all))
             .AddSingleton<StandbyReferences>().AddSingleton<StoreMismatches>().AddSingleton<CrashedSilos>()
-            .AddSingleton<PeerSilos>().AddSingleton<StandbyCallFilter>()
+            .AddSingleton<PeerSilos>().AddSingleton<OutdatedSilos>().AddSingleton<StandbyCallFilter>()
+            .AddSingleton<IGrainReferenceRuntime>(new FakeReferenceRuntime([]))
             .AddSingleton(all => new DataLossGuard(all) { Time = GuardClock })
             .AddSingleton<StandbyActors>().AddSingleton<StandbyAdmission>().AddSingleton<KeyLocator>()
             .AddSingleton<RuntimePing>(all => new FakeRuntimePing(all, this));
@@ -138,6 +141,22 @@ internal sealed class StandbyRig : IDisposable
         Get<StoreMismatches>(),
         Get<ILoggerFactory>(),
         _clock);
+
+    /// <summary>Takes call filters, as Orleans' runtime must for standbys. Fake grains never call it.</summary>
+    private sealed record FakeReferenceRuntime(IEnumerable<IOutgoingGrainCallFilter> Filters) : IGrainReferenceRuntime
+    {
+        public ValueTask<T?> InvokeMethodAsync<T>(
+            GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
+            throw new NotSupportedException();
+
+        public ValueTask InvokeMethodAsync(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
+            throw new NotSupportedException();
+
+        public void InvokeMethod(GrainReference reference, IInvokable request, InvokeMethodOptions options) =>
+            throw new NotSupportedException();
+
+        public object Cast(IAddressable grain, Type interfaceType) => throw new NotSupportedException();
+    }
 
     private sealed class FakeRuntimePing(IServiceProvider services, StandbyRig rig) : RuntimePing(services)
     {

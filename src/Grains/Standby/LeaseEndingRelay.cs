@@ -3,9 +3,8 @@ using LockActors.Contracts;
 
 namespace LockActors.Grains;
 
-/// <summary>Passes the releases and revokes of this silo's standbys on to the other silos, where the store
-/// cannot tell them: a silo of release 0.9 trusts its memory, and a lease without a journal has holders that only
-/// memory knows. A silo that resumes would otherwise count those locks as held until they expire.</summary>
+/// <summary>Forwards the releases and revokes of this silo's standbys to the other silos, for leases whose holders the
+/// store does not list. A silo that resumes would otherwise count those locks as held until they expire.</summary>
 internal sealed class LeaseEndingRelay(PeerSilos peers)
 {
     /// <summary>Bounds the memory for a silo that is silent for long. Its own leases are among the first to end.
