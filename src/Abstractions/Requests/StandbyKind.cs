@@ -5,8 +5,4 @@ internal enum StandbyKind : byte
 {
     None,
     Plain,
-
-    /// <summary>The cluster has a silo that counts holds only in its memory, and so frees a lock despite the holds in
-    /// the store.</summary>
-    BesideHoldsInMemory,
 }

@@ -14,15 +14,6 @@ public sealed class StoredHoldTests : GrainAndStandby
         Assert.Equal(lease, Hold(Standby, InScope(2)));
     }
 
-    [Fact]
-    public void Reentry_AtAStandbyBesideAnEarlierRelease_IsNotGranted()
-    {
-        Renew(Standby, Hold(Grain, InScope(1)));
-        var request = InScope(2) with { Standby = StandbyKind.BesideHoldsInMemory };
-
-        Assert.Equal(AnswerKind.Unavailable, Key.Ask(Standby, rig => rig.Acquire(request)));
-    }
-
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 1)]

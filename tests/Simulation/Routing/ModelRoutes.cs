@@ -11,8 +11,6 @@ internal sealed class ModelRoutes(ModelCluster cluster, ModelCluster.Caller call
 
     public bool AreAvailable => true;
 
-    public bool Relay => true;
-
     public bool IsEntry => caller.Silo is { IsHost: true };
 
     public ILockGrain GrainOf(string key, Action onCall)
@@ -44,8 +42,6 @@ internal sealed class ModelRoutes(ModelCluster cluster, ModelCluster.Caller call
         public ModelSilo? Hint { get; init; }
 
         public ISiloStandbyGrain Entry => this;
-
-        public bool Relays => true;
 
         public Task<ClusterSurvey> SurveyAsync() => AskAsync(static entry => entry.Health.CheckAsync());
 

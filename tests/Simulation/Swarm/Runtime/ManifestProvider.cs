@@ -9,7 +9,7 @@ internal sealed class ManifestProvider : IClusterManifestProvider
     public ClusterManifest Current { get; set; } =
         new(MajorMinorVersion.Zero, ImmutableDictionary<SiloAddress, GrainManifest>.Empty);
 
-    public IAsyncEnumerable<ClusterManifest> Updates => throw new NotSupportedException();
+    public IAsyncEnumerable<ClusterManifest> Updates => AsyncEnumerable.Empty<ClusterManifest>();
 
     public GrainManifest LocalGrainManifest => throw new NotSupportedException();
 }
