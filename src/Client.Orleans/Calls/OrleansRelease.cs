@@ -11,7 +11,7 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
 
     private Task<ReleaseResult>? _firstAttempt;
 
-    /// <summary>For how long standbys had served when the call was sent; null if no silo was silent.</summary>
+    /// <summary>The age of the failover when the call was sent; null if no silo was silent.</summary>
     private TimeSpan? _silence;
 
     public LockCall<ILockGrain, OrleansRelease, ReleaseResult> Call =>

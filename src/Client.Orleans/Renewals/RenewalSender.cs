@@ -22,7 +22,7 @@ internal sealed class RenewalSender(OrleansTransport transport, TimeProvider tim
 
     /// <summary>Renews one lease in the current context.</summary>
     public ValueTask<RenewResult> SendAsync(ILockGrain grain, LeaseRenewal renewal) =>
-        transport.RouterOf(grain) is { Relays: true }
+        transport.RouterOf(grain) is { AvoidsBadGateways: true }
             ? CallGrainAsync(grain, renewal)
             : _withoutRelays.SendAsync(
                 renewal.Lease, () => CallGrainAsync(grain, renewal), () => BatchOneAsync(renewal));

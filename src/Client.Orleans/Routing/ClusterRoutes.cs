@@ -10,8 +10,8 @@ namespace LockActors.Client.Orleans;
 /// <summary>The routes of an Orleans client or silo. It has none unless every silo can relay calls.</summary>
 internal sealed class ClusterRoutes : IRoutes
 {
-    /// <summary>How many silos of a large cluster one survey pings from a client.</summary>
-    private const int MostSiloPings = 32;
+    /// <summary>The most silos that a client pings in one survey.</summary>
+    private const int MaxSiloPings = 32;
 
     private readonly IClusterManifestProvider? _manifests;
     private readonly SiloAddress? _self;
@@ -62,7 +62,7 @@ internal sealed class ClusterRoutes : IRoutes
         var gateways = overdue
             .Select(grain => _buckets.FindIdOnSameGateway(grain.GetGrainId(), static number => EntryOf($"{number}")))
             .Select(id => (Func<Task>)(() => References.Get<ISiloStandbyGrain>(id).PingAsync(wasSilent: false)));
-        var silos = Current!.Cluster.Hosts.Shuffle().Take(MostSiloPings)
+        var silos = Current!.Cluster.Hosts.Shuffle().Take(MaxSiloPings)
             .Select(silo => (Func<Task>)(() => PingAsync(silo)));
         return gateways.Concat(silos);
     }

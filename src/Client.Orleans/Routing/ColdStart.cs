@@ -2,16 +2,16 @@ using System.Runtime;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>The time after the first call of a process in which it has too little CPU to compile its code. Its calls
-/// and pings are then late although no silo hangs, and standbys would only add code to compile.</summary>
+/// <summary>Detects the period after the first call of a process in which the JIT compiler is starved of CPU. Calls and
+/// pings are then late although no silo hangs, and standbys would only add code to compile.</summary>
 internal sealed class ColdStart(TimeProvider time, Func<ColdStart.Usage> readUsage)
 {
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a verdict about a longer time than two intervals lasts. It says little about the present.
-    /// </summary>
+    /// <summary>The time until the next sample, if the last one has covered more than two intervals. Such a sample says
+    /// little about the present.</summary>
     private static readonly TimeSpan ShortInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _gate = new();

@@ -15,7 +15,7 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
 
     public TimeSpan Age => time.Monotonic() - _begun;
 
-    /// <summary>Whether more calls have been unanswered than are repeated at once.</summary>
+    /// <summary>Whether more calls have been unanswered than <see cref="RepeatTurns"/> repeats concurrently.</summary>
     public bool HasBacklog { get; set; }
 
     /// <inheritdoc cref="KeyLocations.Forget"/>
@@ -37,7 +37,7 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
         where TGrain : IAddressable =>
         await call(route.Reach<TGrain>(LockGrainTypes.SiloStandbyType, key, silo)).ConfigureAwait(false);
 
-    /// <summary>Sends each silo its own renewals.</summary>
+    /// <summary>Splits a batch of renewals by the silos that serve its keys, and sends each part to its silo.</summary>
     /// <param name="silo">The silo that has last renewed them; null if it is unknown.</param>
     public async Task<RenewResult[]> RenewManyAsync(RenewCall[] calls, SiloAddress? silo)
     {

@@ -2,14 +2,14 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>A way to one silo with lock grains, its <em>entry</em>. All of its messages pass the same gateway and the
-/// same part of the grain directory, so a ping that is answered shows that the whole way works.</summary>
+/// <summary>A path to one silo with lock grains, its <em>entry</em>. All of its messages pass the same gateway and the
+/// same partition of the grain directory, so an answered ping shows that the whole path works.</summary>
 internal interface IRoute
 {
     /// <summary>The standby service of the entry.</summary>
     ISiloStandbyGrain Entry { get; }
 
-    /// <summary>Lets the entry ping the other silos.</summary>
+    /// <summary>Asks the entry to ping the other silos, and returns its findings.</summary>
     /// <exception cref="NotSupportedException">The cluster cannot use such a route now.</exception>
     Task<ClusterSurvey> SurveyAsync();
 

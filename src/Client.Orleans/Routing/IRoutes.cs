@@ -1,18 +1,20 @@
 namespace LockActors.Client.Orleans;
 
-/// <summary>The ways from one process into its cluster.</summary>
+/// <summary>Creates the routes from one process into its cluster.</summary>
 internal interface IRoutes
 {
-    /// <summary>Whether calls can take another way than to their grains.</summary>
+    /// <summary>Whether calls can take a detour, which needs every silo to relay calls.</summary>
     bool AreAvailable { get; }
 
-    /// <summary>Whether this process has lock grains, and so is the entry of every route.</summary>
+    /// <summary>Whether this process needs no relay silo, because it is a silo with lock grains. It is then the entry
+    /// of every route.</summary>
     bool IsEntry { get; }
 
     /// <summary>Creates a route through a random gateway.</summary>
     IRoute NewRoute();
 
-    /// <summary>Creates pings for the ways that random routes may miss among many gateways.</summary>
+    /// <summary>Creates additional pings for the gateways and silos that random routes may miss in a large cluster.
+    /// </summary>
     /// <param name="overdue">Grains whose calls have not been answered.</param>
     IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue);
 }

@@ -2,19 +2,19 @@ using System.Collections.Concurrent;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Asks an entry which silos serve keys, and remembers its answers until the next survey. Keys that are asked
-/// for together share a call, because each call makes the entry ask all silos.</summary>
+/// <summary>Caches the silo of each key until the next survey. Concurrent lookups share one call to the entry, because
+/// each call makes the entry ask all silos.</summary>
 internal sealed class KeyLocations(Func<string[], Task<SiloAddress[]>> locate, TimeProvider time)
 {
-    private const int MostKeys = 1000;
+    private const int MaxKeysPerCall = 1000;
 
-    private static readonly TimeSpan CollectFor = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan BatchWindow = TimeSpan.FromMilliseconds(2);
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<LockKey, Task<SiloAddress>> _known = new();
     private (List<string> Keys, Task<SiloAddress[]> Silos)? _collecting;
 
-    /// <summary>Forgets where keys are served, because their actors come and go.</summary>
+    /// <summary>Clears the cache, which becomes outdated as actors are created and evicted.</summary>
     public void Forget() => _known.Clear();
 
     public Task<SiloAddress> OfAsync(LockKey key) => _known.GetOrAdd(key, key => AskAsync(key).Observed());
@@ -27,7 +27,7 @@ internal sealed class KeyLocations(Func<string[], Task<SiloAddress[]>> locate, T
         int index;
         lock (_gate)
         {
-            if (_collecting is not { Keys.Count: < MostKeys })
+            if (_collecting is not { Keys.Count: < MaxKeysPerCall })
             {
                 List<string> keys = [];
                 _collecting = (keys, SendSoonAsync(keys));
@@ -43,7 +43,7 @@ internal sealed class KeyLocations(Func<string[], Task<SiloAddress[]>> locate, T
 
     private async Task<SiloAddress[]> SendSoonAsync(List<string> keys)
     {
-        await Task.Delay(CollectFor, time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Task.Delay(BatchWindow, time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         lock (_gate)
         {
             _collecting = _collecting?.Keys == keys ? null : _collecting;

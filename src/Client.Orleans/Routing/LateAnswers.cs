@@ -2,8 +2,8 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Tells a silo that is working off a backlog from one that hangs. Both miss their pings, but the first
-/// answers old calls, and a detour would only add to its load.</summary>
+/// <summary>Tracks the answers to overdue calls, to distinguish a silo that is working off a backlog from one that
+/// hangs. Both miss their pings, but the first answers old calls, and a detour would only add to its load.</summary>
 internal sealed class LateAnswers(TimeProvider time)
 {
     /// <summary>The longest time for which a detour is suspended. A silo that hangs beside a busy one must still be
@@ -16,7 +16,7 @@ internal sealed class LateAnswers(TimeProvider time)
     private TimeSpan _lastAt = TimeSpan.MinValue;
     private bool _isSilent;
 
-    /// <summary>When late answers first met the present silence; null if they have not.</summary>
+    /// <summary>When the first late answer arrived during the current silence; null if none has.</summary>
     private TimeSpan? _suspendedSince;
 
     /// <summary>Whether calls should go to their grains, although a survey has found a silence. That is so while late
@@ -33,8 +33,8 @@ internal sealed class LateAnswers(TimeProvider time)
         }
     }
 
-    /// <summary>Records the answer to a call that went to its grain. It counts if it has taken as long as it takes to
-    /// find a silo silent.</summary>
+    /// <summary>Records the answer to a call that went to its grain. The answer is late if it has taken longer than the
+    /// detection of a silent silo.</summary>
     public void Add(TimeSpan sent)
     {
         lock (_gate)

@@ -14,10 +14,10 @@ internal readonly record struct LockCall<TGrain, TState, T>(Func<TGrain, TState,
     /// the load.</summary>
     public bool AvoidsShedding { get; init; } = true;
 
-    /// <summary>Gets the late answer of each call that was repeated.</summary>
+    /// <summary>Called with the unanswered attempt whenever the call is repeated.</summary>
     public Action<TState, Task<T>>? OnRetriedElsewhere { get; init; }
 
-    /// <summary>Gets each detour that the call takes.</summary>
+    /// <summary>Called with each detour that the call takes.</summary>
     public Action<TState, Detour>? OnDetour { get; init; }
 
     public Task<T> SendAsync(Detour detour, LockKey key, CallingGrain caller)

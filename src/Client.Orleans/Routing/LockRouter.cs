@@ -5,20 +5,20 @@ using Microsoft.Extensions.Logging;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>Chooses the way of each call of one Orleans client or silo: to its grain, or on a <see cref="Detour"/>
-/// while a silo or a gateway is silent, or around a gateway that sheds load.</summary>
+/// <summary>Routes each call of one Orleans client or silo: straight to its grain, on a <see cref="Detour"/> while a
+/// silo or a gateway is silent, or around a gateway that sheds load.</summary>
 /// <remarks>An overdue call starts a survey, and is repeated only if that finds something silent. A slow store
 /// therefore gets no call twice, and a healthy cluster no further message.</remarks>
 internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart coldStart, ILogger? log)
 {
-    /// <summary>Through how many other gateways a call is repeated after one has shed it.</summary>
-    private const int MostShedRepeats = 3;
+    /// <summary>The most repetitions of a call through other gateways, after one has shed it.</summary>
+    private const int MaxShedRepeats = 3;
 
-    /// <summary>How many surveys a release that failed waits for. A silo that is cut off from the store is found within
+    /// <summary>The most surveys that a failed release waits for. A silo that is cut off from the store is found within
     /// a few surveys.</summary>
-    private const int MostSurveysForRelease = 10;
+    private const int MaxSurveysForRelease = 10;
 
-    /// <summary>An older call is not repeated, because its caller has retried or given up.</summary>
+    /// <summary>The age up to which a call is repeated. The caller of an older one has retried or given up.</summary>
     private static readonly TimeSpan RepeatWithin = TimeSpan.FromSeconds(4);
 
     private static readonly ConditionalWeakTable<IServiceProvider, LockRouter> Routers = [];
@@ -30,10 +30,11 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private TaskCompletionSource? _nextSurvey;
     private bool _isSurveying;
 
-    /// <summary>Raised when calls take another way, so that waiters can queue there at once.</summary>
+    /// <summary>Raised when a detour begins, changes or ends, so that waiters can queue at the new activation at once.
+    /// </summary>
     public event Action? Switched;
 
-    /// <summary>Null while calls go to their grains.</summary>
+    /// <summary>The detour that the last survey has chosen; null if there is none.</summary>
     public Detour? Detour => _detour;
 
     /// <inheritdoc cref="SilenceSurvey.Blocked"/>
@@ -58,8 +59,8 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Whether calls can take a detour. If not, they need not pass the router.</summary>
     public bool IsActive => State != RouterState.Off;
 
-    /// <summary>Whether it avoids every gateway that is silent or sheds load now.</summary>
-    public bool Relays => routes.AreAvailable && !_survey.BacksOff && _survey.Blocked is null;
+    /// <summary>Whether the router currently sends calls around every gateway that is silent or sheds load.</summary>
+    public bool AvoidsBadGateways => routes.AreAvailable && !_survey.BacksOff && _survey.Blocked is null;
 
     /// <summary>The detour that a call takes now.</summary>
     private Detour? CurrentDetour => _detour is { } detour && State == RouterState.OnDetour ? detour : null;
@@ -131,11 +132,12 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         };
     }
 
-    /// <summary>The rejection of a call filter is an answer.</summary>
+    /// <summary>Whether a call has a result, or has failed for another reason than silence, such as a call filter's
+    /// rejection.</summary>
     private static bool IsAnswered(Task call) =>
         call.IsCompleted && !(call.Exception?.InnerException is { } error && GrainCallErrors.IsSilence(error));
 
-    /// <summary>Binds a call to its state. It is a separate method, so that only a call that is followed allocates
+    /// <summary>Binds a call to its state. It is a separate method, so that only an overdue or failed call allocates
     /// closures.</summary>
     private static Func<Detour?, Task<T>> Bind<TState, T>(Func<Detour?, TState, Task<T>> send, TState state) =>
         detour => send(detour, state);
@@ -143,8 +145,8 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private static Action<Task<T>> Bind<TState, T>(Action<TState, Task<T>>? onRetriedElsewhere, TState state) =>
         late => onRetriedElsewhere?.Invoke(state, late);
 
-    /// <summary>Whether a silo has answered that it does not reach the store, or the silo of a lock in a batch.
-    /// </summary>
+    /// <summary>Whether a result says that its silo cannot reach the store or, for a batch, the silo of one of its
+    /// locks.</summary>
     private static bool ShowsOutage<T>(T result) => result switch
     {
         AcquireResult { ReportsOutage: true } => true,
@@ -154,24 +156,23 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         _ => false,
     };
 
-    /// <summary>Makes a call, and resends it if the route changes before it is answered. A call that is answered in
-    /// time is not followed any further.</summary>
+    /// <summary>Makes a call, and resends it if the route changes before it is answered.</summary>
     /// <param name="onRetriedElsewhere">Gets each call that was repeated, and that a paused silo may still run.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<T> CallAsync<TState, T>(
         Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRetriedElsewhere)
     {
-        var way = CurrentDetour;
-        var call = send(way, state);
+        var used = CurrentDetour;
+        var call = send(used, state);
         await UntilOverdueAsync(call);
         var result = call.IsCompletedSuccessfully
             ? await call.ConfigureAwait(false)
-            : await FollowAsync(call, way, Bind(send, state), policy, Bind(onRetriedElsewhere, state))
+            : await FollowAsync(call, used, Bind(send, state), policy, Bind(onRetriedElsewhere, state))
                 .ConfigureAwait(false);
         if (ShowsOutage(result))
         {
             _ = result is ReleaseResult && policy.MayRunTwice
-                ? RepeatAtStandbyAsync(way, Bind(send, state)).Observed()
+                ? RepeatAtStandbyAsync(used, Bind(send, state)).Observed()
                 : SurveyAsync();
         }
 
@@ -181,23 +182,23 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private ConfiguredTaskAwaitable UntilOverdueAsync(Task call) =>
         call.WaitAsync(LockRequest.OverdueAfter, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Repeats a call whenever the way changes while it is unanswered, and after a gateway has shed it.
-    /// </summary>
+    /// <summary>Awaits an overdue or failed call. Repeats it whenever the detour changes while it is unanswered, and
+    /// after a gateway has shed it.</summary>
     private async Task<T> FollowAsync<T>(
-        Task<T> call, Detour? way, Func<Detour?, Task<T>> send, Policy policy, Action<Task<T>> onRetriedElsewhere)
+        Task<T> call, Detour? used, Func<Detour?, Task<T>> send, Policy policy, Action<Task<T>> onRetriedElsewhere)
     {
-        TimeSpan? sent = way is null && !call.IsCompleted ? time.Monotonic() - LockRequest.OverdueAfter : null;
+        TimeSpan? sent = used is null && !call.IsCompleted ? time.Monotonic() - LockRequest.OverdueAfter : null;
         for (var sheds = 0; ;)
         {
             if (call.Exception?.InnerException is GatewayTooBusyException
-                && policy.AvoidsShedding && Relays && sheds++ < MostShedRepeats)
+                && policy.AvoidsShedding && AvoidsBadGateways && sheds++ < MaxShedRepeats)
             {
                 var others = _survey.RandomRoutes;
-                call = send(new(others[Random.Shared.Next(others.Length)], way?.Cluster ?? new(), time));
+                call = send(new(others[Random.Shared.Next(others.Length)], used?.Cluster ?? new(), time));
                 sent = null;
                 await UntilOverdueAsync(call);
             }
-            else if (await MustRepeatAsync(call, way, policy.Target).ConfigureAwait(false) && policy.MayRunTwice)
+            else if (await MustRepeatAsync(call, used, policy.Target).ConfigureAwait(false) && policy.MayRunTwice)
             {
                 using var turn = _repeats.Request();
                 if (!turn.Begins.IsCompleted)
@@ -209,7 +210,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 if (!IsAnswered(call) && CurrentDetour is { } other)
                 {
                     onRetriedElsewhere(call.Observed());
-                    call = send(way = other);
+                    call = send(used = other);
                     sent = null;
                     await UntilOverdueAsync(call);
                 }
@@ -231,7 +232,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// </summary>
     private async Task RepeatAtStandbyAsync<T>(Detour? used, Func<Detour?, Task<T>> send)
     {
-        for (var surveys = 0; surveys < MostSurveysForRelease; surveys++)
+        for (var surveys = 0; surveys < MaxSurveysForRelease; surveys++)
         {
             await SurveyAsync().ConfigureAwait(false);
             if (_detour is { Cluster.UsesStandbys: true } detour && detour != used)
@@ -245,11 +246,11 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private async Task<bool> MustRepeatAsync(Task call, Detour? used, IAddressable? target)
     {
         var until = time.Monotonic() + RepeatWithin;
-        while (IsActive && !IsAnswered(call) && !HasOtherWay() && time.Monotonic() < until)
+        while (IsActive && !IsAnswered(call) && !HasOtherDetour() && time.Monotonic() < until)
         {
             if (used is null && target is not null)
             {
-                _survey.Suspect(target);
+                _survey.AddOverdueGrain(target);
             }
 
             if (call.IsCompleted)
@@ -262,9 +263,9 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
             await Task.WhenAny(call, next).ConfigureAwait(false);
         }
 
-        return !IsAnswered(call) && HasOtherWay() && time.Monotonic() < until;
+        return !IsAnswered(call) && HasOtherDetour() && time.Monotonic() < until;
 
-        bool HasOtherWay() => CurrentDetour is { } detour && detour != used;
+        bool HasOtherDetour() => CurrentDetour is { } detour && detour != used;
     }
 
     private async Task KeepSurveyingAsync()

@@ -3,8 +3,8 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>A route whose entry makes each call for this process. Every message and every reply then takes the way of
-/// one grain, whereas Orleans would send a reply through the gateway of the silo that answers.</summary>
+/// <summary>A route whose entry makes each call on behalf of this process. Every request and every reply then passes
+/// the gateway of one grain, whereas Orleans would send a reply through the gateway of the silo that answers.</summary>
 /// <param name="entry">Any id of the standby service. Orleans chooses a gateway and a silo for it, and keeps both.
 /// </param>
 /// <param name="onRefused">Called if the cluster has a silo that cannot relay.</param>

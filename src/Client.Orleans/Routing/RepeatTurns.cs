@@ -1,7 +1,7 @@
 namespace LockActors.Client.Orleans;
 
-/// <summary>Lets only a few unanswered calls be repeated at once. If their silo resumes meanwhile, it answers the rest,
-/// which then do not run twice.</summary>
+/// <summary>Limits how many unanswered calls are repeated concurrently. If their silo resumes meanwhile, it answers the
+/// waiting ones, which then do not run twice.</summary>
 internal sealed class RepeatTurns
 {
     public const int AtOnce = 64;
@@ -10,7 +10,8 @@ internal sealed class RepeatTurns
     private readonly Queue<TaskCompletionSource> _waiting = new();
     private int _running;
 
-    /// <summary>Queues for a turn. Dispose of it when it is over, or no longer needed.</summary>
+    /// <summary>Queues a call for its repetition. Dispose of the result when that has ended, or is no longer needed.
+    /// </summary>
     public Turn Request()
     {
         var begins = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -2,7 +2,7 @@ using LockActors.Contracts;
 
 namespace LockActors.Client.Orleans;
 
-/// <summary>For how long each silo has been found silent, by consecutive surveys.</summary>
+/// <summary>Measures how long each silo has been silent, across consecutive surveys.</summary>
 internal sealed class SilenceDurations(TimeProvider time)
 {
     private volatile Dictionary<SiloAddress, (TimeSpan First, TimeSpan Last)> _silences = [];
@@ -11,7 +11,7 @@ internal sealed class SilenceDurations(TimeProvider time)
     public TimeSpan? Of(SiloAddress silo) =>
         _silences.TryGetValue(silo, out var silence) ? silence.Last - silence.First : null;
 
-    /// <param name="survey">Null if calls take their usual ways.</param>
+    /// <param name="survey">Null if calls go straight to their grains.</param>
     public void Update(ClusterSurvey? survey)
     {
         var now = time.Monotonic();

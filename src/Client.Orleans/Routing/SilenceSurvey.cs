@@ -15,8 +15,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// logs an error for each ping, and reads no other call of this client meanwhile.</summary>
     private const int FirstRoutes = 3;
 
-    /// <summary>How many overdue calls get a ping through their own gateway in one survey.</summary>
-    private const int MostOverduePings = 4;
+    /// <summary>The most overdue calls whose gateways one survey pings.</summary>
+    private const int MaxOverduePings = 4;
 
     public static readonly TimeSpan ShortestInterval = TimeSpan.FromMilliseconds(400);
 
@@ -24,14 +24,15 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     /// fallen silent. It exceeds the longest time that a silent target is given.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2.4);
 
-    /// <summary>Applies after a timeout, so that an overloaded cluster completes a survey too.</summary>
+    /// <summary>The timeout of a survey that follows one that has timed out, so that an overloaded cluster completes a
+    /// survey too.</summary>
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>How long the current route may take to answer before other routes are tried.</summary>
     private static readonly TimeSpan RouteTimeout = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>Each new route costs an activation, which an overloaded cluster should not pay in every survey.
-    /// </summary>
+    /// <summary>How long random routes are reused. Each new route costs an activation, which an overloaded cluster
+    /// should not pay in every survey.</summary>
     private static readonly TimeSpan RouteLifetime = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(500);
@@ -41,7 +42,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     private readonly ConcurrentQueue<IAddressable> _overdue = new();
     private volatile RoutePool? _pool;
     private volatile Blockage? _blocked;
-    private List<SilenceProbe> _silentWays = [];
+    private List<SilenceProbe> _silentProbes = [];
     private bool _hasEntryFailed;
     private TimeSpan _timeout = Timeout;
     private TimeSpan _backoff = FirstBackoff;
@@ -56,8 +57,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     public TimeSpan Interval => ShortestInterval + (_slowAnswers.Allowance / 2);
 
     /// <summary>The detour of the last survey, if that has found a silent silo, but no standbys. Only batches of
-    /// renewals and monitoring calls take it, which a silo serves itself. Other calls keep their ways, because an entry
-    /// would have to look their grains up in the directory, a part of which is on the silent silo.</summary>
+    /// renewals and monitoring calls take it, which a silo serves itself. Other calls go straight to their grains,
+    /// because an entry would have to look those up in the directory, a part of which is on the silent silo.</summary>
     public Detour? Blocked => _blocked?.Detour;
 
     /// <summary>Whether <see cref="Blocked"/> has lasted for longer than a busy silo misses its pings.</summary>
@@ -65,14 +66,14 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 
     public LateAnswers LateAnswers { get; } = new(time);
 
-    /// <summary>A few random routes.</summary>
+    /// <summary>A pool of random routes, which is replaced after <see cref="RouteLifetime"/>.</summary>
     public IRoute[] RandomRoutes =>
         (_pool is { } pool && time.Monotonic() < pool.Until ? pool : _pool = NewPool()).Routes;
 
     /// <summary>Lets the next survey also ping the gateway of a grain whose call is overdue.</summary>
-    public void Suspect(IAddressable grain)
+    public void AddOverdueGrain(IAddressable grain)
     {
-        if (_overdue.Count < MostOverduePings && !_overdue.Contains(grain))
+        if (_overdue.Count < MaxOverduePings && !_overdue.Contains(grain))
         {
             _overdue.Enqueue(grain);
         }
@@ -83,7 +84,8 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     {
         try
         {
-            var findings = await AskAsync(current).Observed().WaitAsync(_timeout, time).ConfigureAwait(false);
+            var findings = await CollectFindingsAsync(current).Observed().WaitAsync(_timeout, time)
+                .ConfigureAwait(false);
             (_timeout, _backoff, _backsOffUntil) = (Timeout, FirstBackoff, TimeSpan.MinValue);
             _hasEntryFailed = false;
             return Apply(findings, current);
@@ -120,13 +122,14 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         return () => Interlocked.Exchange(ref open, null) ?? PingAsync(route);
     }
 
-    private static bool ShowsNoStandbys(Task ping) => ping.Exception?.InnerException is TypeLoadException;
+    /// <summary>Whether a ping has reached a gateway that does not know the standby grains.</summary>
+    private static bool IsUnknownToGateway(Task ping) => ping.Exception?.InnerException is TypeLoadException;
 
-    /// <summary>Takes over the findings of a survey that has ended in time.</summary>
+    /// <summary>Applies the findings of a survey that has ended in time.</summary>
     private Detour? Apply(Findings findings, Detour? current)
     {
-        var (route, cluster, silentWays) = findings;
-        _silentWays = silentWays;
+        var (route, cluster, silentProbes) = findings;
+        _silentProbes = silentProbes;
         _overdue.Clear();
         _blocked = findings.IsBlocked ? new(new(route, cluster, time), _blocked?.Since ?? time.Monotonic()) : null;
         LateAnswers.OnSurveyed(findings.NeedsDetour || findings.IsBlocked);
@@ -139,13 +142,13 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     }
 
     /// <summary>Runs one survey. It applies none of its findings, because it goes on after its timeout.</summary>
-    private async Task<Findings> AskAsync(Detour? current)
+    private async Task<Findings> CollectFindingsAsync(Detour? current)
     {
         var (route, probes) = current is not null && await AnswersAsync(current.Route).ConfigureAwait(false)
-            ? (current.Route, _silentWays)
+            ? (current.Route, _silentProbes)
             : await FindRouteAsync(current?.Route).ConfigureAwait(false);
         var asking = route.SurveyAsync();
-        var choosing = KeepUnlessSilentAsync(current?.Route, route);
+        var choosing = ChooseRouteAsync(current?.Route, route);
         await Task.WhenAll([asking, choosing, .. probes.Select(probe => probe.CheckAsync(() => PingAsync(route)))])
             .ConfigureAwait(false);
         return new(
@@ -154,8 +157,9 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
             probes.FindAll(static probe => probe is { IsSilent: true, HasAnswered: false }));
     }
 
-    /// <summary>A route that is merely slow stays, because a switch repeats every unanswered call.</summary>
-    private async Task<IRoute> KeepUnlessSilentAsync(IRoute? current, IRoute answering)
+    /// <summary>Keeps the current route unless it is silent. A merely slow one is kept, because a switch repeats every
+    /// unanswered call.</summary>
+    private async Task<IRoute> ChooseRouteAsync(IRoute? current, IRoute answering)
     {
         if (current is null || current == answering)
         {
@@ -179,7 +183,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
 
     private SilenceProbe ProbeOf(Func<Task> ping) => new(_ => ping(), time, _slowAnswers);
 
-    /// <returns>The route that answers first, and a probe for each way that has not answered yet.</returns>
+    /// <returns>The route that answers first, and a probe for each ping that is still unanswered.</returns>
     private async Task<(IRoute Route, List<SilenceProbe> Probes)> FindRouteAsync(IRoute? current)
     {
         var pool = RandomRoutes;
@@ -191,7 +195,7 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
         var pings = pool[..FirstRoutes].Select(static route => (Route: route, Answer: PingAsync(route))).ToList();
         Task first = Task.WhenAny(pings.Select(static ping => ping.Answer));
         await first.WaitAsync(RouteTimeout / 4, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (pings.Find(static ping => ShowsNoStandbys(ping.Answer)).Route is { } refusing)
+        if (pings.Find(static ping => IsUnknownToGateway(ping.Answer)).Route is { } refusing)
         {
             return (refusing, []);
         }
@@ -212,12 +216,12 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
     }
 
     /// <param name="Route">A route that answers.</param>
-    /// <param name="SilentWays">The probes of the gateways and routes that do not.</param>
-    private sealed record Findings(IRoute Route, ClusterSurvey Cluster, List<SilenceProbe> SilentWays)
+    /// <param name="SilentProbes">The probes of the gateways and routes that do not.</param>
+    private sealed record Findings(IRoute Route, ClusterSurvey Cluster, List<SilenceProbe> SilentProbes)
     {
         public bool IsBlocked => Cluster is { Silent: not [], UsesStandbys: false };
 
-        public bool NeedsDetour => Cluster.UsesStandbys || (SilentWays is not [] && !IsBlocked);
+        public bool NeedsDetour => Cluster.UsesStandbys || (SilentProbes is not [] && !IsBlocked);
     }
 
     private sealed record Blockage(Detour Detour, TimeSpan Since);

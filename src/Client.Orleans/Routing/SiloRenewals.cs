@@ -6,8 +6,8 @@ namespace LockActors.Client.Orleans;
 /// silo forwards the renewals of grains that have migrated.</summary>
 internal sealed class SiloRenewals(StandbyReferences references, TimeProvider time)
 {
-    /// <summary>The sending of batches straight to a silo, which is suspended after a call filter has rejected such a
-    /// batch.</summary>
+    /// <summary>Whether batches may be sent straight to a silo. That is suspended after a call filter has rejected such
+    /// a batch.</summary>
     private readonly SuspendableFeature _directBatches = new(time);
 
     /// <inheritdoc cref="LockRouter.RenewManyAsync"/>

@@ -3,7 +3,8 @@ using Orleans.Serialization.Invocation;
 
 namespace LockActors.Grains;
 
-/// <summary>Makes the calls of processes that are on a detour, and passes on those for other silos.</summary>
+/// <summary>Invokes a relayed call on behalf of a process that is on a detour, or forwards it to the silo that it
+/// names.</summary>
 internal sealed class CallRelay(ILocalSiloDetails silo, StandbyReferences references, StandbyCallFilter filter)
 {
     /// <summary>Whether this silo can relay calls. False if the application's filters would not see the original

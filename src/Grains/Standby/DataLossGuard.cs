@@ -9,7 +9,8 @@ namespace LockActors.Grains;
 internal sealed class DataLossGuard(IServiceProvider services)
     : ILifecycleParticipant<ISiloLifecycle>, IDataLossListener, IDisposable
 {
-    /// <summary>A silo that answers before and after this time has run for a default grace period.</summary>
+    /// <summary>The time that a silo gets to restore its leases. One that answers before and after it has run for a
+    /// default grace period.</summary>
     private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(3);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -22,7 +23,8 @@ internal sealed class DataLossGuard(IServiceProvider services)
 
     public bool MayLackLeases => Volatile.Read(ref _settledLosses) != Volatile.Read(ref _losses);
 
-    /// <summary>Always false. A standby asks again after each write, which has detected any earlier loss.</summary>
+    /// <summary>Always false, because a standby checks <see cref="MayLackLeases"/> again after each write, which
+    /// detects any earlier loss.</summary>
     public bool HasDataToRestore => false;
 
     public void Participate(ISiloLifecycle lifecycle) =>
@@ -48,16 +50,16 @@ internal sealed class DataLossGuard(IServiceProvider services)
     private void OnDataLoss()
     {
         var loss = Interlocked.Increment(ref _losses);
-        _ = BackgroundWork.Detach(() => Task.Run(() => SettleAsync(loss))).Observed();
+        _ = BackgroundWork.Detach(() => Task.Run(() => AwaitRestoresAsync(loss))).Observed();
     }
 
-    private async Task SettleAsync(int loss)
+    private async Task AwaitRestoresAsync(int loss)
     {
         // No lost lease outlasts MaxTtl.
         var until = Drift.GrantorDeadline(Time.Monotonic(), _options!.Limits.MaxTtl);
         for (var haveAnswered = false; Time.Monotonic() < until && loss == Volatile.Read(ref _losses);)
         {
-            var answerNow = await AllAnswerAsync().ConfigureAwait(false);
+            var answerNow = await CanAllSilosRestoreAsync().ConfigureAwait(false);
             if (haveAnswered && answerNow)
             {
                 break;
@@ -73,7 +75,7 @@ internal sealed class DataLossGuard(IServiceProvider services)
         }
     }
 
-    private async Task<bool> AllAnswerAsync()
+    private async Task<bool> CanAllSilosRestoreAsync()
     {
         var peers = services.GetRequiredService<PeerSilos>();
         if (peers.WithoutStandbys is not null || peers.Stopping.Any())

@@ -1,6 +1,6 @@
 namespace LockActors.Grains;
 
-/// <summary>A grain that serves the calls of other grains.</summary>
+/// <summary>A grain that serves calls in place of another grain, which cannot be reached.</summary>
 internal interface IStandIn
 {
     /// <summary>Creates an instance of the grain for which it stands in. Call filters may inspect its class and its id.

@@ -9,23 +9,23 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
 
     public async Task<SiloAddress[]> LocateAsync(string[] keys)
     {
-        var places = await ChooseSilosAsync(keys).ConfigureAwait(false);
-        if (!peers.IsAnyFailing && places.Where(static place => place.Rank == 0).ToList() is [_, ..] inactive)
+        var chosen = await ChooseSilosAsync(keys).ConfigureAwait(false);
+        if (!peers.IsAnyFailing && chosen.Where(static it => it.Rank == 0).ToList() is [_, ..] inactive)
         {
             // At most the caller's gateway is silent. A standby would split the queue of a grain that is migrating.
-            await Task.WhenAll(inactive.Select(place => ActivateAsync(place.Key))).Observed()
+            await Task.WhenAll(inactive.Select(it => ActivateAsync(it.Key))).Observed()
                 .WaitAsync(ActivationTimeout, peers.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            places = await ChooseSilosAsync(keys).ConfigureAwait(false);
+            chosen = await ChooseSilosAsync(keys).ConfigureAwait(false);
         }
 
-        return Array.ConvertAll(places, static place => place.Silo);
+        return Array.ConvertAll(chosen, static it => it.Silo);
     }
 
     private async Task ActivateAsync(string key) => await silo.Locks.Of(key).DescribeAsync().ConfigureAwait(false);
 
     /// <summary>Chooses for each key the responsive silo whose actor has the highest rank.</summary>
-    private async Task<Place[]> ChooseSilosAsync(string[] keys)
+    private async Task<Candidate[]> ChooseSilosAsync(string[] keys)
     {
         var silos = peers.Responsive;
         var ranks = await Task.WhenAll(silos.Select(other => other.Equals(peers.Self)
@@ -35,11 +35,11 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
         // Rendezvous hashing breaks ties, so that every silo chooses the same standby.
         return
         [
-            .. keys.Select((key, at) => silos.Zip(ranks, (other, ranked) => new Place(key, other, ranked[at]))
-                .Where(place => place.Rank > 0 || peers.SharesStoreWith(place.Silo))
-                .MaxBy(static place => (place.Rank, StableHash.ComputeHash($"{place.Key} {place.Silo}")))),
+            .. keys.Select((key, at) => silos.Zip(ranks, (other, ranked) => new Candidate(key, other, ranked[at]))
+                .Where(it => it.Rank > 0 || peers.SharesStoreWith(it.Silo))
+                .MaxBy(static it => (it.Rank, StableHash.ComputeHash($"{it.Key} {it.Silo}")))),
         ];
     }
 
-    private readonly record struct Place(string Key, SiloAddress Silo, byte Rank);
+    private readonly record struct Candidate(string Key, SiloAddress Silo, byte Rank);
 }

@@ -25,7 +25,7 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
         if (isStandby && result.Outcome == ReleaseOutcome.Released
             && (MustForwardReleases || Actor.Read(static machine => machine.HasUnknownHolders)))
         {
-            actors.OnEnded(new(Key.Value) { LeaseId = leaseId, RequestId = requestId });
+            actors.ForwardToOtherSilos(new(Key.Value) { LeaseId = leaseId, RequestId = requestId });
         }
 
         return result;
@@ -39,7 +39,7 @@ internal abstract class LockStandbyGrain(IGrainContext context, LockGrainService
         var outcome = await base.RevokeAsync(token, by, reason);
         if (held is not null && outcome == RevokeOutcome.Revoked)
         {
-            actors.OnEnded(new(Key.Value) { RevokedToken = held, By = by, Reason = reason });
+            actors.ForwardToOtherSilos(new(Key.Value) { RevokedToken = held, By = by, Reason = reason });
         }
 
         return outcome;

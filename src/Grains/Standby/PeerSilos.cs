@@ -46,19 +46,20 @@ internal sealed class PeerSilos(
     /// <summary>Whether the last check has found a silo that is silent or cut off from the store.</summary>
     public bool IsAnyFailing => Health.Failing.Length > 0;
 
-    /// <summary>A silo that lacks the standby grains. Orleans ignores the placement hint for a silo whose manifest has
-    /// not arrived.</summary>
+    /// <summary>Another active silo that is not known to have the standby grains; null if there is none. That includes
+    /// a silo whose manifest has not arrived, because Orleans ignores a placement hint for it.</summary>
     public SiloAddress? WithoutStandbys => Active.Except(Features.Standbys).FirstOrDefault();
 
     /// <summary>The silos with lock grains that the last check did not find failing, or else this one.</summary>
     public SiloAddress[] Responsive => [.. Active.Prepend(Self).Except(Health.Failing).DefaultIfEmpty(Self)];
 
-    /// <summary>Another responsive silo that has not answered its last ping as a standby. It would also refuse the keys
-    /// of its own grains.</summary>
+    /// <summary>Another responsive silo whose last ping said that it may not serve as a standby; null if there is none.
+    /// On a detour, it would also refuse the keys of its own grains.</summary>
     public SiloAddress? Refusing =>
         Active.Except(Health.Failing).FirstOrDefault(other => !_mayServe.GetValueOrDefault(other, true));
 
-    /// <summary>A failing silo that may resume, and whose leases this silo's store is not known to have.</summary>
+    /// <summary>A failing silo that may resume, and is not known to use the same store as this one; null if there is
+    /// none.</summary>
     public SiloAddress? FailingOnUnknownStore =>
         Active.Intersect(Health.Failing).FirstOrDefault(other => !SharesStoreWith(other));
 
@@ -80,7 +81,8 @@ internal sealed class PeerSilos(
     public async Task<bool> ReachesStoreAsync(SiloAddress other, bool mustRead) =>
         await references.ServiceOn<ISiloRouterGrain>(other).ReachesStoreAsync(mustRead).ConfigureAwait(false);
 
-    /// <summary>Whether a silo reaches its store, as far as it can be asked. The call fails if it is silent.</summary>
+    /// <summary>Whether a silo reaches its store. A silo that lacks that query only has to answer a ping. The call
+    /// fails if the silo is silent.</summary>
     public async Task<bool> CanRestoreAsync(SiloAddress other)
     {
         await PingAsync(other).ConfigureAwait(false);

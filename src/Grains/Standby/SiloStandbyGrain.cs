@@ -30,11 +30,11 @@ internal abstract class SiloStandbyGrain(
 
     private LockMonitorGrain Monitor => field ??= new(context, Details, silo);
 
-    /// <summary>Orleans ignores a placement hint for a silo that is not active, and another silo then gets the call.
-    /// </summary>
+    /// <summary>Whether this activation is on the silo that its key names. Orleans ignores a placement hint for a silo
+    /// that is not active, and another silo then gets the call.</summary>
     private bool IsOnSiloOfKey => context.GrainId.Key.ToString() == peers.Self.ToParsableString();
 
-    /// <summary>Null if the store has no grace period.</summary>
+    /// <summary>This silo's coordinator of restores; null if the store has no grace period.</summary>
     private RestoreCoordinator? Restores => IsOnSiloOfKey
         ? silo.Restores
         : throw new SiloUnavailableException("The call has reached another silo than the one that it names.");

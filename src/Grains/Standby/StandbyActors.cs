@@ -7,13 +7,13 @@ using Orleans.Runtime.Placement;
 
 namespace LockActors.Grains;
 
-/// <summary>The actors that this silo runs without their grains. It returns their keys once no silo is silent.
-/// </summary>
+/// <summary>Owns the actors that this silo runs as a standby, without their grains. It returns their keys to the grains
+/// once no silo is failing.</summary>
 internal sealed class StandbyActors(
     LockGrainServices silo, PeerSilos peers, StandbyAdmission admission, StandbyReferences references) : IDisposable
 {
-    /// <summary>How many keys return at a time, so that renewals are not delayed.</summary>
-    private const int ReturnsAtOnce = 32;
+    /// <summary>The most keys that are returned concurrently, so that renewals are not delayed.</summary>
+    private const int MaxConcurrentReturns = 32;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
@@ -42,9 +42,11 @@ internal sealed class StandbyActors(
         return actor;
     }
 
-    public void OnEnded(LeaseEnding ending) => _endings.Add(ending);
+    /// <inheritdoc cref="LeaseEndingRelay"/>
+    public void ForwardToOtherSilos(LeaseEnding ending) => _endings.Add(ending);
 
-    /// <summary>Tells this silo's actor of a release or a revoke at a standby.</summary>
+    /// <summary>Applies a release or a revoke that a standby on another silo has served to this silo's actor of the
+    /// key.</summary>
     public Task ApplyAsync(LeaseEnding ending) => silo.Table.Find(ending.Key) switch
     {
         null => Task.CompletedTask,
@@ -69,8 +71,8 @@ internal sealed class StandbyActors(
 
     public void Dispose() => _stopping.Cancel();
 
-    /// <summary>An already confirmed holder, whose lease the grain can claim without side effects; none if there is no
-    /// such holder.</summary>
+    /// <summary>Finds a confirmed holder, whose lease the grain can claim without side effects. The result is the
+    /// default id if there is none.</summary>
     public static LeaseId ConfirmedHolderOf(LeftKey? left) => left switch
     {
         { Lease.Lease.IsOfGroup: false, ConfirmWithin: null } => left.Lease.Lease,
@@ -100,14 +102,14 @@ internal sealed class StandbyActors(
         if (!peers.IsAnyFailing)
         {
             await relaying.ConfigureAwait(false);
-            var parallelism = new ParallelOptions { MaxDegreeOfParallelism = ReturnsAtOnce };
+            var parallelism = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentReturns };
             await Parallel.ForEachAsync(_keys.Keys, parallelism, ReturnAsync).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Lets a key's grain take over. If it has no activation, it gets one here, with the actor and its queue.
-    /// Otherwise the actor stops serving, and restores its lease after a data loss until the grain has claimed it.
-    /// </summary>
+    /// <summary>Returns a key to its grain. A grain without an activation is activated on this silo, and gets the actor
+    /// with its queue. Otherwise the actor stops serving, and only restores its lease after a data loss, until the
+    /// grain has claimed it.</summary>
     private async ValueTask ReturnAsync(LockKey key, CancellationToken cancellationToken)
     {
         RequestContext.Set(IPlacementDirector.PlacementHintKey, peers.Self);

@@ -5,10 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>Shows a call that has taken a detour to the silo's other incoming filters as a <see cref="StandInCall"/>:
-/// from its original caller to its original grain. Orleans cannot replace a call's context, so it runs those filters
-/// itself. <see cref="AcquireCallerFilter"/> calls it, because one more registered filter would slow every call of the
-/// silo.</summary>
+/// <summary>Presents a call that has taken a detour to the silo's other incoming filters as a
+/// <see cref="StandInCall"/>: from its original caller to its original grain. Orleans cannot replace a call's context,
+/// so this class runs those filters itself. <see cref="AcquireCallerFilter"/> calls it, because one more registered
+/// filter would slow every call of the silo.</summary>
 internal sealed class StandbyCallFilter(IServiceProvider services)
 {
     /// <summary>Whether no filter of the application runs earlier, and would see the standby's own id.</summary>

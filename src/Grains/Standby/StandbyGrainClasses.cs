@@ -87,8 +87,9 @@ internal sealed class StandbyGrainClasses : IGrainPropertiesProvider, IGrainDire
         CallRelay relay,
         StoreReach store) : SiloStandbyGrain(context, silo, actors, peers, relay, store);
 
-    /// <summary>A stateless worker would not do: Orleans looks it up in the directory too, a part of which is on the
-    /// silent silo.</summary>
+    /// <summary>A grain directory that registers nothing, so that each silo activates its own standby grains. Stateless
+    /// workers are no alternative, because Orleans looks them up in the directory too, a part of which is on the silent
+    /// silo.</summary>
     private sealed class EmptyDirectory : IGrainDirectory
     {
         public Task<GrainAddress?> Register(GrainAddress address) => Task.FromResult<GrainAddress?>(address);

@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>Tells operators whether this silo is ready to be a standby: with a gauge, and with a warning if its
-/// setup or another silo's version rules that out.</summary>
+/// <summary>Reports whether this silo is ready to be a standby: with a gauge, and with a warning if its setup or
+/// another silo's version rules that out.</summary>
 internal sealed class StandbyReport(IServiceProvider services) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();

@@ -42,12 +42,12 @@ public sealed class BlockedSiloTests : IDisposable
     public async Task Renewals_ReturnToTheirWay_WhenTheSiloAnswers()
     {
         await _router.SurveyAsync().Soon();
-        Assert.False(_router.Relays);
+        Assert.False(_router.AvoidsBadGateways);
 
         _routes.Survey = new();
         await SurveyAgainAsync();
 
-        Assert.True(_router.Relays);
+        Assert.True(_router.AvoidsBadGateways);
     }
 
     public void Dispose() => _log.Dispose();

@@ -464,7 +464,7 @@ public sealed class LockRouterTests
 
         await Router.SurveyAsync().Soon();
 
-        Assert.Equal((false, false), (Router.IsActive, Router.Relays));
+        Assert.Equal((false, false), (Router.IsActive, Router.AvoidsBadGateways));
     }
 
     [Fact]
@@ -480,7 +480,7 @@ public sealed class LockRouterTests
         await _rig.AnswerSurveyAsync(WithoutStandbys);
 
         Assert.Contains("because they are off", Assert.Single(_rig.Log.All), StringComparison.Ordinal);
-        Assert.Equal((null, WithoutStandbys, false), (Router.Detour, Router.Findings, Router.Relays));
+        Assert.Equal((null, WithoutStandbys, false), (Router.Detour, Router.Findings, Router.AvoidsBadGateways));
     }
 
     [Theory]

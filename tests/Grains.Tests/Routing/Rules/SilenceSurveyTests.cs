@@ -190,7 +190,7 @@ public sealed class SilenceSurveyTests
         await RunAsync();
         Find(Healthy);
         await RunAsync();
-        _survey.Suspect(new Target(default, "overdue", null));
+        _survey.AddOverdueGrain(new Target(default, "overdue", null));
 
         await Task.Run(() => late.SetResult(WithoutStandbys));
 
@@ -267,7 +267,7 @@ public sealed class SilenceSurveyTests
     public async Task Suspects_OfOneSurvey_AreTheFirstFourGrains()
     {
         int[] numbers = [0, 1, 0, 2, 3, 4];
-        Array.ForEach(numbers, number => _survey.Suspect(new Target(default, $"{number}", null)));
+        Array.ForEach(numbers, number => _survey.AddOverdueGrain(new Target(default, $"{number}", null)));
 
         await RunAsync();
         Assert.Equal(["0", "1", "2", "3"], _routes.Suspects.Cast<Target>().Select(static grain => grain.Key));

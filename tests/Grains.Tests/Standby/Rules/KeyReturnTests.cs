@@ -32,7 +32,7 @@ public sealed class KeyReturnTests : IDisposable
     public async Task Return_BeforeEverySiloHasTheEndings_Waits()
     {
         _rig.First.Delivery = FakePeer.Unreachable();
-        _rig.Actors.OnEnded(new("k") { RevokedToken = 1 });
+        _rig.Actors.ForwardToOtherSilos(new("k") { RevokedToken = 1 });
 
         var actor = _rig.Actors.Get("k");
 
