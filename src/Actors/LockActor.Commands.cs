@@ -103,7 +103,7 @@ public sealed partial class LockActor
 
     private static AcquireReply ReadAcquire(in Answer answer, LockActor actor)
     {
-        var reply = actor.Explain(Replies.ToAcquire(answer, actor.Key));
+        var reply = actor.MarkIfStoreIsFailing(actor.Explain(Replies.ToAcquire(answer, actor.Key), answer.Request));
         if (reply.Violation is { MayPass: false })
         {
             actor._table.Outcomes.Record(actor.Key, FailureKind.Rejected);

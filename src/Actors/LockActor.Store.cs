@@ -187,9 +187,16 @@ public sealed partial class LockActor
         };
     }
 
+    /// <summary>Marks the reply to an acquire that may be outdated, so that its router can look for a standby.
+    /// </summary>
+    private AcquireReply MarkIfStoreIsFailing(in AcquireReply reply) =>
+        _table.HasStoreFailed && reply.Outcome is not (LockOutcome.Granted or LockOutcome.Rejected)
+            ? reply with { IsStoreFailing = true }
+            : reply;
+
     /// <summary>Adds the store's error to the reply to an acquire. A wait that timed out while the store was failing
-    /// and the lock had no holder is reported as unavailable, because no other client won the lock.</summary>
-    private AcquireReply Explain(in AcquireReply reply)
+    /// and no holder was in its way is reported as unavailable, because no other client won the lock.</summary>
+    private AcquireReply Explain(in AcquireReply reply, RequestId request)
     {
         if (Volatile.Read(ref _cause) is not { } cause
             || reply.Outcome is not (LockOutcome.Unavailable or LockOutcome.Queued or LockOutcome.TimedOut))
@@ -204,7 +211,7 @@ public sealed partial class LockActor
 
         lock (_turn)
         {
-            if (_isOver || _machine.Tally(_table.Time.Monotonic()).Held)
+            if (_isOver || _machine.IsKeptOut(request, _table.Time.Monotonic()))
             {
                 return reply;
             }

@@ -95,6 +95,7 @@ public sealed partial class LockMachine
         SkipFirstLoad();
         _staleLeases.Clear(effect.Old);
         OnRemoved(effect.Old);
+        _abandoned = null;
         _tokens.RaiseTo(effect.Fence.Value);
         _pause.OnGranted();
         Turn?.OnGranted(Now);
@@ -316,6 +317,7 @@ public sealed partial class LockMachine
     private void ReturnToQueue(Waiter granting)
     {
         _queue.Add(granting);
+        NoteIfNested(granting);
         granting.LiveUntil = Earlier(granting.LiveUntil, Now + _limits.LivenessWindow);
         _queue.NoteDue(granting);
         if (granting.IsLongPollOver(Now))
@@ -336,6 +338,27 @@ public sealed partial class LockMachine
         {
             _queue.Remove(next);
             Join(next);
+        }
+
+        if (_queue.MayHaveNested && AdmitsHolders && _holders.AreSeveral)
+        {
+            AdmitNested();
+        }
+    }
+
+    /// <summary>Admits the waiters whose scope already shares the lock. They were queued while no holder could join, or
+    /// before the holders were loaded, and the waiters ahead of them may be waiting for that scope.</summary>
+    private void AdmitNested()
+    {
+        _queue.MayHaveNested = false;
+        var scopes = _holders.Known.Select(static holder => holder.Scope).ToHashSet();
+        foreach (var waiter in _queue.All.Where(each => !each.Request.ReentrancyScope.IsNone && !each.IsDisconnected))
+        {
+            if (!_draining && scopes.Contains(waiter.Request.ReentrancyScope) && _holders.Fits(waiter.Request))
+            {
+                _queue.Remove(waiter);
+                Join(waiter);
+            }
         }
     }
 
@@ -432,6 +455,7 @@ public sealed partial class LockMachine
     {
         if (_holders.Only is not { Scope.IsNone: false } holder)
         {
+            _queue.MayHaveNested = _holders.AreSeveral && _queue.Count > 0;
             return;
         }
 

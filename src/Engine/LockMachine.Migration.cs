@@ -180,6 +180,7 @@ public sealed partial class LockMachine
     private void Adopt(RestoredLease lease, FencingToken fence, TimeSpan askedAt)
     {
         _presumedExpiries = null;
+        _abandoned = null;
         _lease = new(lease, fence, _limits, askedAt, At);
         _tokens.RaiseTo(_lease.Fence);
         if (IsOwnSharedLease(lease))

@@ -79,7 +79,7 @@ public sealed partial class LockMachine
     /// <summary>Whether <see cref="Reclaim"/> would restore a lease with this fencing token or a later one.</summary>
     internal bool Restores(FencingToken token, TimeSpan now) => _lease.IsHeld
         ? _lease.IsRestoredHere && _lease.Token >= token && _lease.Deadline > now
-        : _loader.Migration?.LeaseAt(now)?.Token >= token;
+        : _loader.Migration is { Left.IsRecovered: false } migration && migration.LeaseAt(now)?.Token >= token;
 
     /// <summary>How much longer a holder may rely on a lease that is known here: one that is held, is being written,
     /// has migrated here, or was lost by the store.</summary>
@@ -146,12 +146,17 @@ public sealed partial class LockMachine
     /// <see cref="Decision.NoDeadline"/> while the key is in use.</summary>
     /// <param name="memory">How long the outcomes of finished requests must be remembered.</param>
     public TimeSpan ForgetsAt(TimeSpan memory) =>
-        _lease.IsHeld || _queue.Count > 0 || _store.IsBusy || _staleLeases.Count > 0 ? Never
+        _lease.IsHeld || _queue.Count > 0 || _store.IsBusy || _staleLeases.Count > 0 || AbandonedWritesDue < Never
+            ? Never
             : Later(Later(Ended?.At + memory ?? LongAgo, _pause.Until), UnloadedLeaseUntil);
 
     /// <summary>Whether a request is in the wait queue.</summary>
     /// <param name="request">The request.</param>
     public bool IsQueued(RequestId request) => _queue.Find(request) is not null;
+
+    /// <summary>Whether a waiting request needs a holder to leave, and not only a reply of the store.</summary>
+    internal bool IsKeptOut(RequestId request, TimeSpan now) =>
+        IsHeldAt(now) && !AsksForNextWaiter && !(_queue.Find(request) is { } waiter && IsNested(waiter.Request));
 
     internal bool IsHeldBy(RequestId request) => _holders.Find(request) is not null;
 
@@ -242,7 +247,7 @@ public sealed partial class LockMachine
             return LockState.Granting;
         }
 
-        var waitsForStore = _queue.Count > 0 && (AwaitsRestore || _store.Retry.At > now);
+        var waitsForStore = _queue.Count > 0 && (AwaitsRestore || _store.IsFailing);
         return _pause.Until > now || waitsForStore ? LockState.Paused : LockState.Free;
     }
 

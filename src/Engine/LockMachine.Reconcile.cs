@@ -16,7 +16,7 @@ public sealed partial class LockMachine
                 Store = _store,
                 Ended = Ended,
             };
-            React(Recorder is { } recorder ? comparer.OfShared(recorder) : comparer.OfExclusive(Scope is not null));
+            React(_holders.AreSeveral ? comparer.OfShared(Recorder) : comparer.OfExclusive(Scope is not null));
         }
         else if (refused != StoreCallPurpose.None && Array.Find(leases, IsOfThisService) is { } other
             && (RecordsHolders || !other.Lease.IsOfGroup) && IsOfAnotherProcess(other))
@@ -45,8 +45,8 @@ public sealed partial class LockMachine
                 _loader.Explain(
                     evidence.Kind == EvidenceKind.NotVerified ? StoreCallPurpose.Verify : StoreCallPurpose.Renew);
                 break;
-            case Reaction.TakeToken:
-                TakeToken(evidence.Fence);
+            case Reaction.RaiseFence:
+                RaiseFence(evidence.Fence);
                 break;
             case Reaction.ExpectUnknownHolders:
                 _lease.Deadline = Drift.GrantorDeadline(Now, evidence.HeldFor);
@@ -82,15 +82,15 @@ public sealed partial class LockMachine
         return reaction;
     }
 
-    /// <summary>Gives the readers that have not been answered the later token that the previous owner issued.</summary>
-    private void TakeToken(FencingToken token)
+    /// <summary>Continues above the tokens that the previous owner has issued. Readers keep the token of their lease,
+    /// unless a load shows that the lease was written again with a higher one.</summary>
+    private void RaiseFence(FencingToken fence)
     {
-        _lease.Token = token;
-        _lease.Fence = token.Value;
-        _tokens.RaiseTo(token.Value);
-        foreach (var holder in _holders.Known.Where(holder => !holder.HasValidity && _holders.Mode == LockMode.Shared))
+        _lease.Fence = fence.Value;
+        _tokens.RaiseTo(fence.Value);
+        if (_lease.IsUnclaimed && _holders.Mode == LockMode.Shared)
         {
-            holder.Token = token;
+            _loader.Requests.Add(new());
         }
     }
 
@@ -117,7 +117,7 @@ public sealed partial class LockMachine
     /// </summary>
     private void ReopenUncertainExpiries()
     {
-        if (RecordsHolders && !_holders.KnowsLimitedShares)
+        if (Situation.IsOnSilo && !_holders.KnowsLimitedShares)
         {
             Ended?.ReopenExpiredHoldersOf(_lease.Id);
         }

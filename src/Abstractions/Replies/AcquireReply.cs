@@ -40,6 +40,10 @@ public readonly record struct AcquireReply(
     /// flag, only the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.AcquireOverload; init; }
 
+    /// <summary>Whether the lease store has failed the service's last call, so that the reply may be outdated.
+    /// </summary>
+    internal bool IsStoreFailing { get; init; }
+
     /// <summary>Creates a reply that rejects a request for violating a limit.</summary>
     /// <param name="violation">The violated limit.</param>
     public static AcquireReply Reject(LimitViolation violation) => new(LockOutcome.Rejected, Violation: violation);

@@ -152,6 +152,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         AcquireResult { ReportsOutage: true } => true,
         RenewResult { Outcome: RenewOutcome.Unavailable, WasFiltered: false } => true,
         ReleaseResult { AwaitsStore: true } => true,
+        RevokeOutcome.Unavailable => true,
         RenewResult[] batch => Array.Exists(batch, ShowsOutage),
         _ => false,
     };

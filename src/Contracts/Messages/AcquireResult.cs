@@ -41,9 +41,9 @@ public sealed record AcquireResult
     [MemberNotNullWhen(true, nameof(Grant))]
     public bool IsGranted => Outcome == LockOutcome.Granted;
 
-    /// <summary>Whether the silo cannot grant the lock to any caller, as when it does not reach the store. It then
-    /// names a cause, which is neither a rejected field nor an overload.</summary>
-    internal bool ReportsOutage => this is { Message: not null, Field: null, Details: not { IsOverloaded: true } };
+    /// <summary>Whether the silo does not reach the store. One that sends no details shows that only by a cause that is
+    /// no rejection, and only while it knows of no holder.</summary>
+    internal bool ReportsOutage => Details?.IsStoreFailing ?? this is { Message: not null, Field: null };
 
     /// <summary>Whether another result has the same values in its public properties.</summary>
     /// <param name="other">The other result.</param>

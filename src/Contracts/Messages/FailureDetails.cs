@@ -15,6 +15,14 @@ internal sealed record FailureDetails
     [Id(2)]
     public TimeSpan? MaxTtl { get; init; }
 
+    /// <inheritdoc cref="AcquireReply.IsStoreFailing"/>
+    [Id(3)]
+    public bool IsStoreFailing { get; init; }
+
+    /// <returns>Null if there is nothing to send.</returns>
+    public static FailureDetails? Of(in AcquireReply reply) =>
+        reply.IsStoreFailing ? new() { IsStoreFailing = true } : Of(reply.Violation, reply.IsOverloaded);
+
     /// <returns>Null if there is nothing to send.</returns>
     public static FailureDetails? Of(LimitViolation? violation, bool isOverloaded = false) =>
         violation?.AllowedTtls is { } allowed ? new() { MinTtl = allowed.Min, MaxTtl = allowed.Max }

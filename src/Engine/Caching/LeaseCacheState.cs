@@ -68,6 +68,9 @@ internal sealed class LeaseCacheState
     /// <summary>Whether the lease may have no holder. A lease that outlasts a recent recall has one.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 
+    /// <summary>Whether the lease is cached, and its recall is yet to be sent or may still be answered.</summary>
+    public bool AwaitsRecall(TimeSpan now) => IsCached && (Since is null || IsAwaited(now));
+
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
 
     /// <summary>Lets try-acquires wait for the answer to a recall.</summary>

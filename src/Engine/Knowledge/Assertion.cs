@@ -13,6 +13,9 @@ internal enum Assertion : byte
     /// <summary>A holder whose lease has expired or vanished here has lost its lock, which is reported.</summary>
     HolderHasLostItsLock,
 
+    /// <summary>A lease that has ended here cannot be renewed elsewhere, so that its revoke has succeeded.</summary>
+    RevokeHasEndedLease,
+
     /// <summary>The holds that are known here are all that the scope has.</summary>
     ScopeHasNoOtherHold,
 

@@ -6,7 +6,7 @@ internal enum LeaseKind : byte
     /// <summary>One holder without a re-entrancy scope. A key without a lease has this kind too.</summary>
     Exclusive,
 
-    /// <summary>One holder whose client caches the lease, and is recalled when another one wants it.</summary>
+    /// <summary>One holder whose client caches the lease, until a recall has gone unanswered.</summary>
     Cached,
 
     /// <summary>A re-entrancy scope whose holds only one activation knows.</summary>
@@ -15,12 +15,9 @@ internal enum LeaseKind : byte
     /// <summary>A re-entrancy scope whose holds are in the store.</summary>
     ScopeWithJournal,
 
-    /// <summary>Readers or permits that only one activation knows.</summary>
+    /// <summary>Readers or permits of which the store has no journal, or one that may lack some.</summary>
     Shared,
 
     /// <summary>Readers or permits that are all in the store.</summary>
     SharedWithJournal,
-
-    /// <summary>Readers or permits that were adopted from a journal which may lack some.</summary>
-    SharedWithPartialJournal,
 }

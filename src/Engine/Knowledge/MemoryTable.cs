@@ -9,12 +9,12 @@ internal static class MemoryTable
 {
     public static bool Allows(Assertion assertion, Situation situation) => (assertion, situation) switch
     {
-        (HolderIsUnchanged, { CanLoad: false } or { State: LeaseState.Private }) => true,
+        (HolderIsUnchanged or RevokeHasEndedLease, { CanLoad: false } or { State: LeaseState.Private }) => true,
 
         (LockIsTaken, { IsUnclaimed: false } and ({ CanLoad: false } or { IsOwned: false })) => true,
-        (LockIsTaken, { IsOwned: true, Kind: Cached or Shared or SharedWithPartialJournal }) => true,
+        (LockIsTaken, { IsOwned: true, Kind: Cached or Shared }) => true,
 
-        (HolderHasLostItsLock, { IsUnclaimed: false } or { Kind: Shared or SharedWithPartialJournal }) => true,
+        (HolderHasLostItsLock, { IsUnclaimed: false } or { Kind: Shared }) => true,
         (HolderHasLostItsLock, { State: LeaseState.Inherited, Kind: SharedWithJournal }) => true,
 
         (ScopeHasNoOtherHold, { Kind: not ScopeWithJournal }) => true,

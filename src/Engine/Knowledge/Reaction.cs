@@ -12,8 +12,8 @@ internal enum Reaction : byte
     /// <summary>Loads the key, to learn why the store has refused.</summary>
     Load,
 
-    /// <summary>Gives new holders the later token, and repeats the claim.</summary>
-    TakeToken,
+    /// <summary>Continues above the stored fencing counter, and repeats the claim.</summary>
+    RaiseFence,
 
     /// <summary>Counts on unknown holders until the stored lease expires, and repeats the claim.</summary>
     ExpectUnknownHolders,

@@ -10,13 +10,13 @@ internal static class ReplyTable
         (evidence.Kind, evidence.ShowsEnd, situation) switch
         {
             // The claim of a shared lease is refused. Without a complete journal, no load could show the new holders.
-            (LaterToken, _, _) => Reaction.TakeToken,
+            (LaterToken, _, _) => Reaction.RaiseFence,
             (LaterExpiry, _, { IsUnclaimed: true, Kind: LeaseKind.SharedWithJournal }) => Reaction.Load,
             (LaterExpiry, _, _) => Reaction.ExpectUnknownHolders,
 
             // An extension is refused, but the lease may go on: under another activation's id, in a later epoch, as the
             // read lock of an upgrade that was undone, or behind an outdated lease that a standby has restored.
-            (OtherLease or NoLease, _, { HasHolderJournal: true }) => Reaction.Load,
+            (OtherLease or NoLease, _, { IsOnSilo: true, IsShared: true }) => Reaction.Load,
             (OtherLease, _, { Kind: LeaseKind.Scope or LeaseKind.ScopeWithJournal }) => Reaction.Load,
             (OtherLease, _, { Mode: StoreMode.SiloWithJournals, MayBeLost: true }) => Reaction.Load,
             (OtherLease, _, { Mode: StoreMode.SiloWithJournals, IsUnclaimed: true }) => Reaction.Load,
@@ -27,13 +27,12 @@ internal static class ReplyTable
             (OtherLease or NoLease or GoneAtExtension, _,
                 { CanLoad: false } or { MayBeLost: true } or { State: LeaseState.Private }) => Reaction.Lose,
             (OtherLease or NoLease or GoneAtExtension, true, { IsShared: false }) => Reaction.EndAndRetry,
-            (GoneAtExtension, true, { Kind: LeaseKind.SharedWithJournal, State: not LeaseState.Inherited }) =>
-                Reaction.Forget,
+            (GoneAtExtension, true, { Kind: LeaseKind.SharedWithJournal }) => Reaction.Forget,
             (OtherLease or NoLease or GoneAtExtension, _, _) => Reaction.Lose,
 
             // A verification fails. A recovered lease that the store has lost stays held and is verified again, because
             // the process that granted it may restore it and release it long before it would have expired.
-            (NotVerified, true, { IsUnclaimed: true, HasHolderJournal: true }) => Reaction.Load,
+            (NotVerified, true, { IsUnclaimed: true, IsOnSilo: true, IsShared: true }) => Reaction.Load,
             (NotVerified, true, { IsUnclaimed: true }) => Reaction.End,
             (NotVerified, _, { State: LeaseState.Inherited }) => Reaction.Rewrite,
             (NotVerified, _, { IsOwned: true, Kind: LeaseKind.SharedWithJournal }) => Reaction.Rewrite,

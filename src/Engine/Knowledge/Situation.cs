@@ -13,7 +13,8 @@ internal readonly record struct Situation(StoreMode Mode, LeaseState State, Leas
     /// <summary>Whether this machine wrote the lease last, for holders that may call other instances too.</summary>
     public bool IsOwned => State is LeaseState.Granted or LeaseState.Claimed;
 
-    public bool IsShared => Kind is LeaseKind.Shared || HasHolderJournal;
+    /// <summary>Whether another activation of the same cluster may serve the key too.</summary>
+    public bool IsOnSilo => Mode is StoreMode.Silo or StoreMode.SiloWithJournals;
 
-    public bool HasHolderJournal => Kind is LeaseKind.SharedWithJournal or LeaseKind.SharedWithPartialJournal;
+    public bool IsShared => Kind is LeaseKind.Shared or LeaseKind.SharedWithJournal;
 }

@@ -45,13 +45,6 @@ internal struct StaleLeases
         }
     }
 
-    /// <summary>Adds a lease that may have been written for a request, but was not granted.</summary>
-    public void Add(Waiter waiter, TimeSpan now) => Add(new(
-        waiter.Lease,
-        Drift.GrantorDeadline(now, waiter.Request.Ttl),
-        Guarded: false,
-        Epoch.Of(waiter.Lease, waiter.Block)));
-
     /// <summary>Records that a released lease may have been extended by a call in flight. A guarded entry keeps its
     /// time, which is used to detect an extension by another activation.</summary>
     public readonly void Extend(LeaseId lease, TimeSpan until)
@@ -124,6 +117,13 @@ internal struct StaleLeases
     /// <param name="Epoch">See <see cref="StoreEffect.OldEpoch"/>.</param>
     public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool Guarded, Epoch Epoch = default)
     {
+        /// <summary>The lease that may have been written for a request, but was not granted.</summary>
+        public static Entry Of(Waiter waiter, TimeSpan now) => new(
+            waiter.Lease,
+            Drift.GrantorDeadline(now, waiter.Request.Ttl),
+            Guarded: false,
+            Epoch.Of(waiter.Lease, waiter.Block));
+
         public TimeSpan LeftAtMost(TimeSpan now) => Guarded ? Until - now : Never;
 
         /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>

@@ -14,6 +14,10 @@ public sealed record LeftKey
     /// <summary>The held lease, which the next activation rewrites if the store has lost it. Default: none.</summary>
     public RestoredLease? Lease { get; init; }
 
+    /// <summary>Whether <see cref="Lease"/> was only loaded. It may then be that of another lock service, which
+    /// restores and releases it. Default: false.</summary>
+    public bool IsRecovered { get; init; }
+
     /// <summary>The requests that hold the exclusive lease. Default: empty, which means that they are not all
     /// known.</summary>
     public IReadOnlyList<RequestId> Holds { get; init => field = value ?? []; } = [];

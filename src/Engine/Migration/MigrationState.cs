@@ -10,6 +10,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public static LeftKey Of(in Lease lease, in Holders holders, object? cacheOwner, TimeSpan now) => new()
     {
         Lease = lease.Describe(now),
+        IsRecovered = lease.State == LeaseState.Recovered,
         Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
         DoneHolds = holders.Only?.DoneRequests,
         ConfirmWithin = holders.Only is { Grant.IsProvisional: true } silent ? silent.Deadline - now : null,
@@ -42,7 +43,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether the exported lease must be written again after the first load. If the store lacks it, only a
     /// higher fencing counter shows that it has ended elsewhere.</summary>
     public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
-        MayBeLost || (found is null && fence <= Left.Fence);
+        !Left.IsRecovered && (MayBeLost || (found is null && fence <= Left.Fence));
 
     /// <summary>Whether the store has gone back to before the exported lease, and has an earlier one instead.</summary>
     public bool Succeeds(RestoredLease? found, FencingToken fence, TimeSpan now) =>
@@ -78,7 +79,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public void Complete(ref Lease lease, ref Holders holders, bool withHolds)
     {
         var exported = Left.Lease!;
-        lease.On(LeaseEvent.HandedOver);
+        if (!Left.IsRecovered)
+        {
+            lease.On(LeaseEvent.HandedOver);
+        }
+
         lease.GrantedAt = At - Left.HeldFor;
         lease.MigratedUntil = LeaseUntil;
         if (holders.Only is { } only)

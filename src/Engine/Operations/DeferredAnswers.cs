@@ -11,6 +11,10 @@ internal struct DeferredAnswers
     public void Add(in Answer answer) => _answers.Add(
         new(answer.Call, answer.Kind, answer.Request, answer.HoldsLeft, answer.StaysHeldFor, answer.IsRepeated));
 
+    /// <summary>Adds the answer to a revoke that succeeds only if the store gets it.</summary>
+    public void AddRevoke(CallId call) =>
+        _answers.Add(new() { Call = call, Kind = AnswerKind.Revoked, NeedsStore = true });
+
     /// <summary>The store call that begins now serves all answers so far.</summary>
     public void MarkAsked() => _answers.MarkAsked();
 
@@ -24,31 +28,56 @@ internal struct DeferredAnswers
     }
 
     /// <summary>Sends the answers that the completed store call served.</summary>
-    public void SendAsked(Decision decision, bool awaitsStore = false)
+    public void SendAsked(Decision decision)
     {
-        foreach (var (call, kind, request, holdsLeft, heldFor, isRepeated) in _answers.Asked)
+        foreach (ref readonly var entry in _answers.Asked)
         {
-            decision.Add(new Answer
-            {
-                Call = call,
-                Kind = kind,
-                Request = request,
-                HoldsLeft = holdsLeft,
-                StaysHeldFor = heldFor,
-                IsRepeated = isRepeated,
-                AwaitsStore = awaitsStore,
-            });
+            decision.Add(entry.ToAnswer(awaitsStore: false));
         }
 
         _answers.RemoveAsked();
     }
 
-    public void SendAll(Decision decision, bool awaitsStore)
+    /// <summary>Sends all answers, because the store has all changes.</summary>
+    public void SendAll(Decision decision)
     {
         MarkAsked();
-        SendAsked(decision, awaitsStore);
+        SendAsked(decision);
+    }
+
+    /// <summary>Sends the answers that are true without the store, because it is failing.</summary>
+    public void SendUnwritten(Decision decision)
+    {
+        foreach (var entry in _answers.Take(static entry => !entry.NeedsStore))
+        {
+            decision.Add(entry.ToAnswer(awaitsStore: true));
+        }
+    }
+
+    /// <summary>Reports an unknown outcome to the revokes that need the store, because a call to it has failed.
+    /// </summary>
+    public void FailRevokes(Decision decision)
+    {
+        foreach (var entry in _answers.Take(static entry => entry.NeedsStore))
+        {
+            decision.Reply(entry.Call, AnswerKind.Unavailable);
+        }
     }
 
     private readonly record struct Entry(
-        CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft, TimeSpan HeldFor, bool IsRepeated);
+        CallId Call, AnswerKind Kind, RequestId Request, int HoldsLeft, TimeSpan HeldFor, bool IsRepeated)
+    {
+        public bool NeedsStore { get; init; }
+
+        public Answer ToAnswer(bool awaitsStore) => new()
+        {
+            Call = Call,
+            Kind = Kind,
+            Request = Request,
+            HoldsLeft = HoldsLeft,
+            StaysHeldFor = HeldFor,
+            IsRepeated = IsRepeated,
+            AwaitsStore = awaitsStore,
+        };
+    }
 }

@@ -70,7 +70,8 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
         return FollowsExtension ? Gone : default;
     }
 
-    public Evidence OfShared(HolderRecorder recorder)
+    /// <param name="recorder">Null if the store has no journals, so that only a new id shows a claim.</param>
+    public Evidence OfShared(HolderRecorder? recorder)
     {
         if (FollowsRestore && OfRefusedRestore() is { } obstacle)
         {
@@ -85,7 +86,9 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
         var found = Find(each => each.IsSameGroup(lease.Id));
         return (found, refused) switch
         {
-            ({ }, _) when recorder.IsChangedElsewhere(found, lease) => Found(EvidenceKind.Successor, found),
+            ({ }, _) when lease.IsUnclaimed && found.Token > lease.Token => Found(EvidenceKind.Successor, found),
+            ({ }, _) when recorder?.IsChangedElsewhere(found, lease) ?? !lease.IsStoredAs(found.Lease) =>
+                Found(EvidenceKind.Successor, found),
             ({ Journal: not null }, _) when !lease.IsStoredAs(found.Lease) => Found(EvidenceKind.EarlierClaim, found),
             (_, StoreCallPurpose.Verify) => new(EvidenceKind.GoneAtVerification),
             (null, StoreCallPurpose.Renew) => Gone,

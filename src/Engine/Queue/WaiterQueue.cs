@@ -8,6 +8,10 @@ internal struct WaiterQueue()
     /// <summary>Until this time, new waiters are ordered by when they first asked an earlier activation.</summary>
     public TimeSpan OrderUntil;
 
+    /// <summary>Whether a waiter may belong to a scope that already shares the lock. It saves a search of the queue in
+    /// each command.</summary>
+    public bool MayHaveNested;
+
     /// <summary>Created for the first waiter, because most keys never have one.</summary>
     private Dictionary<RequestId, Waiter>? _byRequest;
     private Waiter? _last;

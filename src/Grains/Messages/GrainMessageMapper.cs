@@ -84,7 +84,7 @@ internal static class GrainMessageMapper
         Reason = reply.Reason,
         Field = reply.Violation?.Field,
         Message = reply.Violation?.Message ?? reply.Cause,
-        Details = FailureDetails.Of(reply.Violation, reply.IsOverloaded),
+        Details = FailureDetails.Of(reply),
     };
 
     public static RenewResult Of(in RenewReply reply, TimeProvider time, string? silo = null) => new()

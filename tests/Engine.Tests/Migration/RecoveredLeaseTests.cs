@@ -34,11 +34,27 @@ public class RecoveredLeaseTests
     public void Reader_AfterTheLeaseWasWrittenAgainElsewhere_GetsTheHigherToken()
     {
         var higher = GrantAndFind(LockMode.Shared).Token.Value + 500;
+        var stored = _next.Machine.Leave(_next.Now).Lease!;
         _next.Read(2);
 
         _next.Refused(StoreRefusalKind.FenceTooLow, fence: higher);
+        _next.Load(stored with { Token = new(higher) }, higher);
 
         Assert.Equal(higher, _next.Placed().Only(AnswerKind.Granted).Token.Value);
+    }
+
+    /// <summary>A process without a server does not raise the fencing counter when it releases its own lease.</summary>
+    [Fact]
+    public void LeaseOfAnotherProcess_ThatIsReleasedAfterAMigration_FreesTheLock()
+    {
+        var fence = Rig.Foreign.Token.Value;
+        _next.Load(Rig.Foreign, fence);
+        _next.Migrate();
+
+        _next.Acquire(2);
+        _next.Refused(StoreRefusalKind.Absent, fence: fence);
+
+        Assert.Equal(StoreVerb.Place, _next.Effect.Verb);
     }
 
     /// <summary>The grant expires unconfirmed here, while its holder renews it through another instance.</summary>

@@ -187,8 +187,27 @@ public sealed class SharedStoreTests
         _rig.Read(2, wait: 1);
 
         _rig.Refused(StoreRefusalKind.FenceTooLow, fence: High + 7);
+        _rig.Load(Found with { Lease = group, TokenBlock = 1, Token = new(High + 7) }, fence: High + 7);
 
         Assert.Equal(High + 7, _rig.Placed().Only(AnswerKind.Granted).Token.Value);
+    }
+
+    /// <summary>A claim and an abandoned upgrade raise the fencing counter too.</summary>
+    [Fact]
+    public void SharedLease_WhoseFencingCounterAloneHasRisen_GivesNewReadersTheTokenOfTheOthers()
+    {
+        var group = Some.Lease(1).NewGroup(_rig.Machine.Service, hasPermits: false);
+        _rig.Load(Found with { Lease = group, TokenBlock = 1 });
+        _rig.Read(2, wait: 1);
+
+        _rig.Refused(StoreRefusalKind.FenceTooLow, fence: High + 7);
+        if (_rig.Effect.Verb == StoreVerb.Load)
+        {
+            _rig.Load(Found with { Lease = group, TokenBlock = 1 }, fence: High + 7);
+        }
+
+        Assert.True(_rig.Effect.Fence.Value > High + 7);
+        Assert.Equal(High, _rig.Placed().Only(AnswerKind.Granted).Token.Value);
     }
 
     /// <returns>The change that upgrades the only reader.</returns>

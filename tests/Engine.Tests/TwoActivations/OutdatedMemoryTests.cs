@@ -40,6 +40,41 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
     }
 
     [Fact]
+    public void Try_AfterACachedLeaseWasReturnedElsewhere_IsGrantedWhenItsRecallHasTimedOut()
+    {
+        Release(Standby, Hold(Grain, Request(1) with { MayKeep = true, Caller = new object() }), 1);
+        Assert.Empty(Key.Run(Grain, static rig => rig.Acquire(Request(2))));
+
+        Key.Now = Grain.Deadline;
+
+        Key.Run(Grain, static rig => rig.Expire()).Only(AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Try_AfterAReturnedSharedLeaseHasEndedElsewhere_IsGranted()
+    {
+        var lease = Hold(Standby, Request(1, LockMode.Shared));
+        Grain.Confirm(lease, hold: default);
+        Grain.AnswerFrom(Key.Store);
+        Release(Key.Start(), lease, 1);
+        Key.Now += TimeSpan.FromSeconds(1);
+        var other = Key.Start();
+        Release(other, Hold(other, Request(2)), 2);
+        Key.Run(Grain, static _ => []);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(3)).Kind);
+    }
+
+    [Fact]
+    public void Upgrade_OfARevokedReader_IsRejectedOnItsFirstCall()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Key.Run(Grain, static rig => rig.Revoke());
+
+        Assert.Equal(AnswerKind.Rejected, Acquire(Grain, Upgrade(lease) with { Hold = TimeSpan.Zero }).Kind);
+    }
+
+    [Fact]
     public void Reentry_AfterTheLastReleaseElsewhere_GetsANewLease()
     {
         var lease = Hold(Grain, InScope(1));

@@ -22,6 +22,7 @@ public class MigrationStateTests
             IsReentered = true,
             Left = TimeSpan.FromSeconds(1),
         },
+        IsRecovered = true,
         Holds = [Some.Request(1), Some.Request(2)],
         HeldFor = TimeSpan.FromSeconds(2),
         ConfirmWithin = TimeSpan.FromSeconds(3),

@@ -1,0 +1,38 @@
+namespace LockActors.Engine;
+
+/// <summary>The leases whose write had an unknown outcome, and whose request has ended. Such a write can reach the store
+/// after its removal, so the removal is repeated a few times. A later grant ends that, because it raises the fencing
+/// counter above their tokens.</summary>
+internal sealed class AbandonedWrites
+{
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LastDelay = TimeSpan.FromSeconds(4);
+
+    private readonly List<(StaleLeases.Entry Lease, TimeSpan Delay, TimeSpan Due)> _writes = [];
+
+    /// <summary>When the next removal is repeated.</summary>
+    public TimeSpan Due => _writes.Count == 0 ? Never : _writes.Min(static write => write.Due);
+
+    public void Add(in StaleLeases.Entry lease, TimeSpan now) => _writes.Add((lease, FirstDelay, now + FirstDelay));
+
+    /// <summary>Forgets a lease that the store has removed, and so has received.</summary>
+    public void OnRemoved(LeaseId lease) => _writes.RemoveAll(write => write.Lease.Lease == lease);
+
+    /// <summary>Makes the leases whose next removal is due stale again.</summary>
+    public void RepeatDue(ref StaleLeases stale, TimeSpan now)
+    {
+        foreach (var (lease, delay, _) in _writes.FindAll(write => write.Due <= now))
+        {
+            OnRemoved(lease.Lease);
+            if (delay < LastDelay)
+            {
+                _writes.Add((lease, 2 * delay, now + (2 * delay)));
+            }
+
+            if (!stale.Contains(lease.Lease))
+            {
+                stale.Add(lease with { Until = lease.Until + (2 * delay) });
+            }
+        }
+    }
+}

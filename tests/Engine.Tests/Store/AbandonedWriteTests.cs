@@ -1,0 +1,68 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>A write times out, its request ends, and the write reaches the store after its removal.</summary>
+public sealed class AbandonedWriteTests
+{
+    private readonly Activations _key = new();
+    private readonly Rig _rig;
+    private readonly StoreEffect _write;
+    private readonly TimeSpan _failedAt;
+
+    public AbandonedWriteTests()
+    {
+        _rig = _key.Start();
+        _rig.Load(null);
+        _rig.Acquire(1);
+        _write = _rig.Effect;
+        _failedAt = _key.Now;
+        _rig.Failed().Only(AnswerKind.Unavailable);
+    }
+
+    [Theory]
+    [InlineData(0.5, 1)]
+    [InlineData(1.1, 3)]
+    [InlineData(3.1, 7)]
+    public void Lease_ThatArrivesLate_IsRemovedInTheNextRound(double arrivesAt, double removedAt)
+    {
+        RunUntil(arrivesAt);
+        _key.Store.Apply(_write, _key.Now);
+
+        RunUntil(removedAt - 0.01);
+        Assert.Equal(_write.Lease, _key.Store.LeaseAt(_key.Now));
+
+        RunUntil(removedAt);
+        Assert.True(_key.Store.LeaseAt(_key.Now).IsNone);
+    }
+
+    [Fact]
+    public void Key_UntilTheLastRound_IsNotIdle()
+    {
+        RunUntil(6.9);
+        Assert.False(_rig.Machine.IsIdle(_rig.Moment, TimeSpan.Zero));
+
+        RunUntil(7);
+        Assert.True(_rig.Machine.IsIdle(_rig.Moment, TimeSpan.Zero));
+    }
+
+    [Fact]
+    public void Removal_AfterALaterGrant_IsNotRepeated()
+    {
+        RunUntil(0.5);
+        var lease = _key.Run(_rig, static rig => rig.Acquire(2)).Only(AnswerKind.Granted).Lease;
+        _key.Run(_rig, rig => rig.Release(lease));
+
+        Assert.True(_rig.Machine.IsIdle(_rig.Moment, TimeSpan.Zero));
+    }
+
+    private void RunUntil(double seconds)
+    {
+        var target = _failedAt + TimeSpan.FromSeconds(seconds);
+        while (_rig.Deadline <= target)
+        {
+            _key.Now = _rig.Deadline;
+            _key.Run(_rig, static rig => rig.Expire());
+        }
+
+        _rig.Now = _key.Now = target;
+    }
+}

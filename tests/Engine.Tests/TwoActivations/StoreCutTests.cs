@@ -1,0 +1,96 @@
+using LockActors.TestKit;
+
+namespace LockActors.Engine.Tests;
+
+/// <summary>The grain cannot reach the store, while its standby can.</summary>
+public sealed class StoreCutTests : GrainAndStandby
+{
+    public static TheoryData<LockMode> Modes => [.. Enum.GetValues<LockMode>()];
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Revoke_WhoseLoadFails_HasAnUnknownOutcome(LockMode mode)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+
+        Grain.Revoke();
+
+        Grain.Failed().Only(AnswerKind.Unavailable);
+        Renew(Standby, lease);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Revoke_WhoseRemovalFails_HasAnUnknownOutcomeAndIsRetried(LockMode mode)
+    {
+        Hold(Grain, Request(1, mode));
+        Grain.Revoke();
+        Grain.AnswerFrom(Key.Store);
+
+        Grain.Failed().Only(AnswerKind.Unavailable);
+
+        Pass(1);
+        Key.Run(Grain, static rig => rig.Expire());
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
+    public void Revoke_AfterAFailedRenewal_SucceedsOnlyWhenTheStoreHasIt()
+    {
+        Grain.Renew(Hold(Grain, Request(1)));
+        Grain.Failed();
+        Pass(1);
+
+        Assert.Empty(Grain.Revoke());
+
+        Grain.AnswerFrom(Key.Store).Only(AnswerKind.Revoked);
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
+    public void Revoke_OfATokenThatOnlyTheStandbyKnows_IsNotDeniedFromMemory()
+    {
+        var first = Hold(Grain, Request(1));
+        Grain.Renew(first);
+        Grain.Failed();
+        Release(Standby, first, 1);
+        var token = Acquire(Standby, Request(2)).Token;
+
+        Assert.Empty(Grain.Revoke(token));
+
+        Grain.Failed().Only(AnswerKind.Unavailable);
+    }
+
+    [Fact]
+    public void Revoke_OfALeaseOfThisProcess_SucceedsWithoutTheStore()
+    {
+        Hold(Grain, Request(1) with { IsInProcess = true });
+        Grain.Revoke();
+        Grain.Failed();
+
+        Grain.Failed().Only(AnswerKind.Revoked);
+    }
+
+    [Fact]
+    public void Try_ThatFitsAndWaitsBehindAFailedVerification_IsNotRefused()
+    {
+        Hold(Grain, Request(1, LockMode.Semaphore));
+        Grain.Acquire(Request(2));
+        Grain.Acquire(Request(3, LockMode.Semaphore));
+
+        var answers = Grain.Failed();
+
+        answers.To(2, AnswerKind.Busy);
+        answers.To(3, AnswerKind.Unavailable);
+    }
+
+    [Fact]
+    public void Try_WhoseCallIsRepeatedDuringItsWrite_IsNotRefusedOnItsFirstCall()
+    {
+        Grain.Acquire(Request(1));
+
+        Grain.Acquire(Request(1), Some.Lease(2)).Only(AnswerKind.Unavailable);
+
+        Grain.AnswerFrom(Key.Store).Only(AnswerKind.Granted);
+    }
+}
