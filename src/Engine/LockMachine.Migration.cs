@@ -121,7 +121,7 @@ public sealed partial class LockMachine
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
         lease = ConsultsStore && migration?.Succeeds(lease, fence, Now) == true ? null : lease;
         var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
-        lease ??= migration?.LeaseAt(Now);
+        lease ??= ConsultsStore && migration?.HasEndedElsewhere(fence) == true ? null : migration?.LeaseAt(Now);
         if (lease?.Left > TimeSpan.Zero && !IsOver(lease) && !_tokens.IsSuperseded(lease))
         {
             Adopt(lease, fence, askedAt);

@@ -45,6 +45,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
         !Left.IsRecovered && (MayBeLost || (found is null && fence <= Left.Fence));
 
+    /// <summary>Whether the fencing counter shows that an exported shared lease, which the store lacks, was claimed and
+    /// ended by another activation. A verification shows that for an exclusive lease.</summary>
+    public bool HasEndedElsewhere(FencingToken fence) =>
+        Left.Lease is { Lease.IsOfGroup: true } && !MayBeLost && fence > Left.Fence;
+
     /// <summary>Whether the store has gone back to before the exported lease, and has an earlier one instead.</summary>
     public bool Succeeds(RestoredLease? found, FencingToken fence, TimeSpan now) =>
         found is not null && LeaseAt(now) is { } exported && fence < exported.Token

@@ -40,7 +40,7 @@ public sealed class StoreTests : IDisposable
         var place = await _store.NextAsync();
         var second = _service.AcquireAsync(Some.Key, Some.LockRequest(1)).AsTask();
 
-        Assert.Equal(LockOutcome.Busy, (await first.Soon()).Outcome);
+        Assert.Equal(LockOutcome.Unavailable, (await first.Soon()).Outcome);
         await place.GoAsync();
 
         var granted = await second.Soon();

@@ -65,6 +65,17 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(3)).Kind);
     }
 
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Try_AfterTheMigrationOfALeaseThatHasEndedElsewhere_IsGranted(LockMode mode)
+    {
+        Release(Standby, Hold(Grain, Request(1, mode)), 1);
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(next, Request(2)).Kind);
+    }
+
     [Fact]
     public void Upgrade_OfARevokedReader_IsRejectedOnItsFirstCall()
     {

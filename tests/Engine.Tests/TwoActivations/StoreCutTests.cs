@@ -71,6 +71,22 @@ public sealed class StoreCutTests : GrainAndStandby
         Grain.Failed().Only(AnswerKind.Revoked);
     }
 
+    /// <summary>A silo that was declared dead writes no new lease, but still removes one.</summary>
+    [Fact]
+    public void Release_WhoseWriteForTheNextWaiterKeepsFailing_IsWrittenByItself()
+    {
+        var lease = Hold(Grain, Request(1));
+        Grain.Acquire(Request(2) with { Wait = TimeSpan.FromMinutes(1) });
+        Grain.Release(lease);
+        Grain.Failed();
+        Grain.Advance(0.05);
+        Grain.Failed();
+
+        Grain.Advance(0.1);
+
+        Assert.Equal((StoreVerb.Remove, lease), (Grain.Effect.Verb, Grain.Effect.Lease));
+    }
+
     [Fact]
     public void Try_ThatFitsAndWaitsBehindAFailedVerification_IsNotRefused()
     {

@@ -22,6 +22,10 @@ public sealed class LockRouterTests
         ["failed renewal"] = NotRenewed,
         ["unwritten release"] = Unwritten,
         ["batch with one failure"] = new[] { Renewed, NotRenewed, Renewed },
+        ["waiter at a failing store"] =
+            new AcquireResult { Outcome = LockOutcome.Queued, Details = new() { IsStoreFailing = true } },
+        ["failed revoke"] = RevokeOutcome.Unavailable,
+        ["revoke"] = RevokeOutcome.Revoked,
         ["busy lock"] = new AcquireResult { Outcome = LockOutcome.Busy },
         ["invalid acquire"] = NotAcquired with { Field = "ttl" },
         ["overloaded lock"] = NotAcquired with { Details = new() { IsOverloaded = true } },
@@ -248,6 +252,9 @@ public sealed class LockRouterTests
     [InlineData("failed renewal", true)]
     [InlineData("unwritten release", true)]
     [InlineData("batch with one failure", true)]
+    [InlineData("waiter at a failing store", true)]
+    [InlineData("failed revoke", true)]
+    [InlineData("revoke", false)]
     [InlineData("busy lock", false)]
     [InlineData("invalid acquire", false)]
     [InlineData("overloaded lock", false)]

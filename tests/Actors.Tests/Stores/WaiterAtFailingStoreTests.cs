@@ -1,0 +1,65 @@
+using LockActors.Actors.Monitoring;
+using LockActors.TestKit;
+
+namespace LockActors.Actors.Tests;
+
+/// <summary>The reply to a waiter says that the store is failing, although the actor knows of a holder.</summary>
+public sealed class WaiterAtFailingStoreTests : IDisposable
+{
+    private const string Cause = "the store is down";
+
+    private readonly GatedLeaseStore _store;
+    private readonly ActorTable _table;
+
+    public WaiterAtFailingStoreTests()
+    {
+        var clock = new SimClock();
+        _store = new(clock) { IsDurable = true };
+        _table = new(LockLimits.Default, _store, LockActor.Memory, clock, new ProcessMonitor(clock))
+        {
+            RecordsHolders = true,
+        };
+    }
+
+    private LockActor Actor => _table.Get(Some.Key);
+
+    public void Dispose() => _table.Dispose();
+
+    /// <summary>A cause would turn the timeout of its wait into an error.</summary>
+    [Fact]
+    public async Task Waiter_BehindAHolder_GetsNoCause()
+    {
+        var lease = (await AcquireAsync(Some.LockRequest(1))).Grant!.LeaseId;
+        var before = await AcquireAsync(Waiting(LockMode.Exclusive));
+        await FailWriteOfAsync(() => Actor.RenewAsync(lease, LockRequest.DefaultTtl).AsTask());
+
+        var after = await AcquireAsync(Waiting(LockMode.Exclusive));
+
+        Assert.Equal((LockOutcome.Queued, false), (before.Outcome, before.IsStoreFailing));
+        Assert.Equal((LockOutcome.Queued, true, null), (after.Outcome, after.IsStoreFailing, after.Cause));
+    }
+
+    [Fact]
+    public async Task Reader_ThatOnlyTheStoreKeepsFromJoining_GetsTheCause()
+    {
+        await AcquireAsync(Some.LockRequest(1) with { Mode = LockMode.Shared });
+        await FailWriteOfAsync(() => AcquireAsync(Waiting(LockMode.Shared)));
+
+        var poll = await AcquireAsync(Waiting(LockMode.Shared));
+
+        Assert.Equal((LockOutcome.Queued, true, Cause), (poll.Outcome, poll.IsStoreFailing, poll.Cause));
+    }
+
+    private static LockRequest Waiting(LockMode mode) =>
+        Some.LockRequest(2) with { Mode = mode, Wait = TimeSpan.FromMinutes(1), Hold = TimeSpan.Zero };
+
+    private Task<AcquireReply> AcquireAsync(LockRequest request) => Actor.AcquireAsync(request).AsTask().Soon();
+
+    private async Task FailWriteOfAsync(Func<Task> call)
+    {
+        _store.IsGated = true;
+        var calling = call();
+        await (await _store.NextAsync()).AnswerAsync(StoreReply.Unanswered(Cause));
+        await calling.Soon();
+    }
+}
