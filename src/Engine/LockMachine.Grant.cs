@@ -250,7 +250,12 @@ public sealed partial class LockMachine
     private bool HasWaiterThatMayHold => RecordsHolders && _queue.All.Any(MustLoadToRefuse);
 
     /// <summary>Whether the lease that has refused a grant may be the waiter's own, or that of its scope.</summary>
-    private bool MustLoadToRefuse(Waiter waiter) => !waiter.HasLoadedAfterRefusal && MustLoadToRefuse(waiter.Request);
+    private bool MustLoadToRefuse(Waiter waiter) =>
+        !waiter.HasLoadedAfterRefusal && (MustLoadToRefuse(waiter.Request) || MayBeLateUnnoticed(waiter));
+
+    /// <summary>Whether a waiter's call does not say when it was first made, so that it may be a late one.</summary>
+    private bool MayBeLateUnnoticed(Waiter waiter) =>
+        waiter is { NoWait: false, Request: { AlwaysConfirms: false, IsInProcess: false } } && Situation.IsOnSilo;
 
     private void LoadAfterRefusal(Waiter granting)
     {
@@ -316,6 +321,12 @@ public sealed partial class LockMachine
 
     private void ReturnToQueue(Waiter granting)
     {
+        if (_draining && granting.NoWait)
+        {
+            Dismiss(granting, AnswerKind.Unavailable);
+            return;
+        }
+
         _queue.Add(granting);
         NoteIfNested(granting);
         granting.LiveUntil = Earlier(granting.LiveUntil, Now + _limits.LivenessWindow);

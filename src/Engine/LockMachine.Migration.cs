@@ -181,6 +181,12 @@ public sealed partial class LockMachine
     {
         _presumedExpiries = null;
         _abandoned = null;
+        foreach (var waiter in _queue.Tries)
+        {
+            // If this lease ends too, the next one may have room again.
+            waiter.HasLoadedAfterRefusal = false;
+        }
+
         _lease = new(lease, fence, _limits, askedAt, At);
         _tokens.RaiseTo(_lease.Fence);
         if (IsOwnSharedLease(lease))

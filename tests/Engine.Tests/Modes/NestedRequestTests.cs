@@ -61,6 +61,16 @@ public sealed class NestedRequestTests : GrainAndStandby
         local.Placed().To(2, AnswerKind.Granted);
     }
 
+    [Fact]
+    public void Try_BehindAWriterAfterTheLastReaderHasLeft_IsRefused()
+    {
+        var lease = Hold(Grain, Read(1));
+        Grain.Acquire(Waiting(Request(2)));
+        Grain.Release(lease);
+
+        Grain.Acquire(Request(3, LockMode.Upgradeable)).Only(AnswerKind.Busy);
+    }
+
     private static LockRequest Read(int number) => InScope(number) with { Mode = LockMode.Shared };
 
     private static LockRequest Waiting(LockRequest request) => request with { Wait = Minute, Hold = Minute };

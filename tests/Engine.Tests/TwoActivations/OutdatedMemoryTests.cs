@@ -77,6 +77,42 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
     }
 
     [Fact]
+    public void Try_ThatWasJoiningWhenItsActivationStopped_IsNotRefused()
+    {
+        Renew(Standby, Hold(Grain, Request(1, LockMode.Shared)));
+        Grain.Acquire(Request(2, LockMode.Shared));
+
+        Key.Run(Grain, static rig => rig.Drain()).To(2, AnswerKind.Unavailable);
+    }
+
+    /// <summary>A caller of the grain's own methods sends no time, so no call of it counts as late.</summary>
+    [Fact]
+    public void RepeatedWait_OfARequestThatWasGrantedElsewhere_GetsThatGrant()
+    {
+        var request = Request(1) with { AlwaysConfirms = false, Wait = TimeSpan.FromMinutes(1) };
+        var lease = Hold(Standby, request);
+
+        Assert.Equal(lease, Acquire(Grain, request).Lease);
+    }
+
+    [Fact]
+    public void Try_OfAReaderThatMeetsOneSharedLeaseAfterAnother_JoinsTheSecond()
+    {
+        Release(Grain, Hold(Grain, Request(1, LockMode.Shared)), 1);
+        Pass(1);
+        var first = Hold(Standby, Request(2, LockMode.Shared));
+        Grain.Acquire(Request(3, LockMode.Shared));
+        Grain.AnswerFrom(Key.Store);
+        Grain.AnswerFrom(Key.Store);
+        Renew(Standby, first);
+        Release(Key.Start(), first, 2);
+        Pass(1);
+        Hold(Key.Start(), Request(4, LockMode.Shared));
+
+        Key.Run(Grain, static _ => []).To(3, AnswerKind.Granted);
+    }
+
+    [Fact]
     public void Upgrade_OfARevokedReader_IsRejectedOnItsFirstCall()
     {
         var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
