@@ -255,7 +255,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a waiter's call does not say when it was first made, so that it may be a late one.</summary>
     private bool MayBeLateUnnoticed(Waiter waiter) =>
-        waiter is { NoWait: false, Request: { AlwaysConfirms: false, IsInProcess: false } } && Situation.IsOnSilo;
+        waiter is { NoWait: false, Request: { AlwaysConfirms: false, IsInProcess: false } } && RecordsHolders;
 
     private void LoadAfterRefusal(Waiter granting)
     {
