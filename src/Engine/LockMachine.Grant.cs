@@ -381,6 +381,14 @@ public sealed partial class LockMachine
             return;
         }
 
+        if (_holders.Find(waiter.IdIn(_lease.Id)) is { } identified)
+        {
+            // It has confirmed a provisional grant that was undone since, and was taken for an unknown holder.
+            _holders.AssignRequest(identified, waiter.Request);
+            ServeAsHolder(waiter, identified);
+            return;
+        }
+
         var holder = Admit(waiter, Now);
         var asked = new RenewalRequest(waiter.Call, waiter.Request.Ttl, holder.Lease, waiter.Id, waiter.Caller);
         if (waiter.Request.Mode == LockMode.Shared)

@@ -237,6 +237,7 @@ public sealed partial class LockMachine
                 }
                 else if (_queue.Find(request) is { } waiter)
                 {
+                    _queue.Remove(waiter);
                     ServeAsHolder(waiter, holder);
                 }
             }
@@ -245,11 +246,9 @@ public sealed partial class LockMachine
         AdmitSameScope();
     }
 
-    /// <summary>Removes a waiter whose request has turned out to hold the lock already.</summary>
+    /// <summary>Answers a waiter whose request has turned out to hold the lock already.</summary>
     private void ServeAsHolder(Waiter waiter, Holder holder)
     {
-        _queue.Remove(waiter);
-
         // The store has shown its lease, so no earlier write of it is left to remove.
         waiter.MayBeStored &= waiter.Lease != _lease.Id;
         if (waiter.Request.AlwaysConfirms)

@@ -187,6 +187,17 @@ internal struct Holders()
         return holder;
     }
 
+    /// <summary>Tells a holder of a shared lease, of which only the id was known, which request it belongs to.
+    /// </summary>
+    public readonly void AssignRequest(Holder holder, LockRequest request)
+    {
+        _byRequest!.Remove(holder.Request);
+        _byRequest.Add(request.Id, holder);
+        holder.SetHolds(request.Id);
+        holder.Name = request.Holder;
+        holder.Scope = request.ReentrancyScope;
+    }
+
     public void Remove(Holder holder)
     {
         if (_byLease is null)

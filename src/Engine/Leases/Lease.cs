@@ -225,7 +225,7 @@ internal struct Lease
                 : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
-            Ttl = IsUnclaimed && !isDone ? ClaimMargin.AddTo(ttl, limits) : ttl,
+            Ttl = ClaimMargin.IsNeededFor(this) && !isDone ? ClaimMargin.AddTo(ttl, limits) : ttl,
 
             // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
             Longest = IsGrantedHere || Id.IsOfGroup ? longest : default,

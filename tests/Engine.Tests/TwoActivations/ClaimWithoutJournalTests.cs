@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>Two activations serve a shared lease in a store that records no holders, such as an application's own.
@@ -52,6 +54,18 @@ public sealed class ClaimWithoutJournalTests
 
         Assert.Equal(AnswerKind.Renewed, _key.Ask(_grain, rig => rig.Renew(first)));
         Assert.Equal(AnswerKind.Busy, _key.Ask(_grain, static rig => rig.Take(3, limit: 2)));
+    }
+
+    /// <summary>Its caller had that id from a provisional grant, which was then undone.</summary>
+    [Fact]
+    public void Reader_ThatConfirmsItsIdWhileItIsQueued_BecomesThatHolder()
+    {
+        var own = Some.Lease(3).In(Hold(LockMode.Shared), permits: 1);
+        _key.Run(_standby, static rig => rig.Acquire(2, wait: 60));
+        _key.Run(_standby, static rig => rig.Read(3, wait: 60));
+        Assert.Equal(AnswerKind.Renewed, _key.Ask(_standby, rig => rig.Confirm(own)));
+
+        Assert.Equal(own, _key.Run(_standby, static rig => rig.Cancel(2)).To(3, AnswerKind.Granted).Lease);
     }
 
     private LeaseId Hold(LockMode mode) => _key

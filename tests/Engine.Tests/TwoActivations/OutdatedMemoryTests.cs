@@ -112,6 +112,22 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Key.Run(Grain, static _ => []).To(3, AnswerKind.Granted);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public void Lease_ThatTwoActivationsClaimInTurn_DoesNotGrow(LockMode mode)
+    {
+        Hold(Grain, InScope(1) with { Mode = mode });
+
+        for (var request = 2; request < 40; request++)
+        {
+            var at = request % 2 == 0 ? Standby : Grain;
+            Release(at, Hold(at, InScope(request) with { Mode = mode }), request);
+        }
+
+        Assert.InRange(Key.Store.Load(Key.Now).Lease!.Left.TotalSeconds, 30, 32);
+    }
+
     [Fact]
     public void Upgrade_OfARevokedReader_IsRejectedOnItsFirstCall()
     {
