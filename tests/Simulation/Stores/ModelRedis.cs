@@ -72,6 +72,14 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
         return reply;
     }
 
+    /// <summary>Removes a revoked lease that has come back, or keeps it from being restored.</summary>
+    public StoreReply RepeatRevoke(Node process, LockKey key, in StoreEffect revoke)
+    {
+        this[key].BarRestoreOf(revoke.Token, Now);
+        var stored = this[key].Load(Now).Lease;
+        return Apply(process, key, stored?.Token == revoke.Token ? revoke with { Lease = stored.Lease } : revoke);
+    }
+
     public void Note(string text) => trail?.Add(text);
 
     /// <summary>Continues with a replica that lacks the last write of each key.</summary>

@@ -69,8 +69,17 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
         return isRefusedEarly && Reclaims(effect) ? await ExtendAsync(key, effect) : reply;
     }
 
-    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
-        new(_link.CallAsync(() => _redis.Apply(_link.Node, key, effect)));
+    public async ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
+    {
+        var reply = await _link.CallAsync(() => _redis.Apply(_link.Node, key, effect));
+        if (effect.IsRevoke && reply.Outcome == StoreOutcome.Done)
+        {
+            // A process repeats its revokes after a data loss.
+            MayHaveForgotten += () => _ = _link.CallAsync(() => _redis.RepeatRevoke(_link.Node, key, effect));
+        }
+
+        return reply;
+    }
 
     public ValueTask<StoredState> LoadAsync(LockKey key) => new(_link.CallAsync(() => _redis.Load(_link.Node, key)));
 

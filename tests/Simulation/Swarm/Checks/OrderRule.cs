@@ -25,7 +25,12 @@ internal sealed class OrderRule(World world, History history)
 
     private bool IsReentry(Claim grant) => history.Claims.Exists(other => other != grant && other.HasHolderOf(grant)
         && other.WasGranted && other.AskedAt < grant.AnsweredAt
-        && grant.AskedAt <= TimeMath.Later(other.DoneAt, other.AnsweredAt + other.Ttl));
+        && grant.AskedAt <= MayBeReenteredUntil(other));
+
+    /// <summary>A saved lock stays held after its handle has detached.</summary>
+    private static TimeSpan MayBeReenteredUntil(Claim hold) => hold.State == ClaimState.Detached
+        ? hold.ValidUntil
+        : TimeMath.Later(hold.DoneAt, hold.AnsweredAt + hold.Ttl);
 
     private Excuse? ExcuseOf(Claim waiter, Claim grant) =>
         world.Faults.During(waiter.AskedAt - Outages.FailoverTime, grant.AnsweredAt) is not [] ? Excuse.OrderInFault

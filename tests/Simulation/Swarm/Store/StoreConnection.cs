@@ -50,7 +50,8 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
     public ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect) =>
         ExplainAsync(_redis?.ExtendAsync(key, effect) ?? WriteAsync(key, effect));
 
-    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) => ExplainAsync(WriteAsync(key, effect));
+    public ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect) =>
+        ExplainAsync(_redis?.RemoveAsync(key, effect) ?? WriteAsync(key, effect));
 
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {

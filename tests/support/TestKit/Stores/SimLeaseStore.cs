@@ -51,6 +51,16 @@ public sealed class SimLeaseStore
         return true;
     }
 
+    /// <summary>Raises the fencing counter of a free key above a lease's token, as a repeated revoke does.</summary>
+    public void BarRestoreOf(FencingToken token, TimeSpan now)
+    {
+        if (now >= _until && Fence <= token.Value)
+        {
+            Fence = token.Value + 1;
+            _hasRaisedFence = true;
+        }
+    }
+
     /// <summary>A replica that gets no further writes.</summary>
     public SimLeaseStore Copy() => (SimLeaseStore)MemberwiseClone();
 
