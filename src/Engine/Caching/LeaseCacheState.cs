@@ -19,7 +19,8 @@ internal sealed class LeaseCacheState
     /// <summary>Until when try-acquires wait for the recall of a lease that may be idle.</summary>
     private TimeSpan _triesUntil;
 
-    /// <summary>Until when leases may be cached in succession, and when the pause after the last one ends.</summary>
+    /// <summary>Until when consecutive leases may be cached, and when the pause in caching that follows them ends.
+    /// </summary>
     private TimeSpan _cacheUntil = LongAgo;
     private TimeSpan _pauseEndsAt = LongAgo;
 
@@ -65,7 +66,8 @@ internal sealed class LeaseCacheState
     /// <summary>Whether a try-acquire should wait for the recall of the lease.</summary>
     public bool MayBeReturnedSoon(TimeSpan now) => MayBeIdle(now) || IsAwaited(now);
 
-    /// <summary>Whether the lease may have no holder. A lease that outlasts a recent recall has one.</summary>
+    /// <summary>Whether the cached lease may be unused. It counts as in use if its client has not returned it after a
+    /// recent recall.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 
     /// <summary>Whether the lease is cached, and its recall is yet to be sent or may still be answered.</summary>
@@ -73,7 +75,7 @@ internal sealed class LeaseCacheState
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
 
-    /// <summary>Lets try-acquires wait for the answer to a recall.</summary>
+    /// <summary>Starts the period in which try-acquires wait for the client to answer a recall.</summary>
     public void Await(TimeSpan now)
     {
         if (MayBeIdle(now))

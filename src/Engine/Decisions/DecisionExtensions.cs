@@ -16,8 +16,9 @@ internal static class DecisionExtensions
     public static void ReplyEnded(this Decision decision, in RenewalRequest asked, EndReason reason) =>
         decision.Reply(asked.Call, asked.Request.IsNone ? AnswerKind.Lost : AnswerKind.Ended, asked.Request, reason);
 
-    /// <summary>A lease from before <c>MaxTtl</c> was lowered may last longer than that. Its holder is told only
-    /// <c>MaxTtl</c>, so that it renews as often as other holders.</summary>
+    /// <summary>Answers a grant or a renewal with the holder's lease. A lease from before <c>MaxTtl</c> was lowered may
+    /// last longer than that. Its holder is told only <c>MaxTtl</c>, so that it renews as often as other holders.
+    /// </summary>
     /// <param name="isProvisional">Whether the caller must confirm this grant, whatever the holder's state.</param>
     public static void ReplyHeld(
         this Decision decision,

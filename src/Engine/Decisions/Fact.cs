@@ -56,7 +56,8 @@ public readonly record struct Fact
     /// <summary>Whether the lease was renewed in the second half of its hold, as any regular renewal is.</summary>
     internal bool WasRenewed { get; init; }
 
-    /// <summary>Whether a wait ended while the lease store was failing, so that its caller got no timeout.</summary>
+    /// <summary>Whether a wait ended while the lease store was failing, so that its caller was told of that failure
+    /// instead of a timeout.</summary>
     internal bool EndedDuringStoreFailure { get; init; }
 
     /// <summary>Whether the event is of a <c>LongHeld</c> key, whose waits are expected to last.</summary>

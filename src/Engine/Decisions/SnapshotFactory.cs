@@ -32,8 +32,8 @@ internal static class SnapshotFactory
         Connected = !waiter.IsDisconnected,
     };
 
-    /// <summary>Adds the leases that other processes granted to a snapshot. Each stands for all holders in its
-    /// process.</summary>
+    /// <summary>Adds the leases that other processes granted to a snapshot. Each is shown as one holder, which
+    /// represents all holders in that process.</summary>
     public static LockSnapshot WithOthers(LockSnapshot here, RestoredLease[] others, in Lease own, Moment now)
     {
         if (others.Length == 0 || own is { Epoch.Exists: true, IsUnclaimed: false })

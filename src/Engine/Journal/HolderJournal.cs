@@ -30,8 +30,8 @@ internal sealed class HolderJournal(HolderJournal? previous, string latest, Jour
     public bool IsOvertakenBy(LeaseId storedAs, long version) =>
         version > (storedAs == commit.Lease ? Version : FormerVersion);
 
-    /// <summary>Returns a copy with these holders appended. Their lines end with the same commit, so that a store can
-    /// add them to <see cref="Latest"/> or leave them out.</summary>
+    /// <summary>Returns a copy with these holders appended. Their lines end with a repetition of the commit line, so
+    /// that a store can add them to <see cref="Latest"/> or leave them out.</summary>
     public HolderJournal With(ReadOnlySpan<HolderRecord> holders) =>
         new(_previous, Latest + JournalFormat.Write(holders, [], commit), commit) { FormerVersion = FormerVersion };
 

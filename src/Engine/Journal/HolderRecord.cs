@@ -20,6 +20,7 @@ internal readonly record struct HolderRecord(
     HolderName Name,
     bool MixesLimits = false)
 {
-    /// <summary>See <see cref="GrantState.HasShortRecord"/>. Any other grant gets most of its TTL.</summary>
+    /// <summary>Whether the holder is recorded only for the confirm window (<see cref="GrantState.HasShortRecord"/>).
+    /// Any other grant is recorded for most of its TTL.</summary>
     public bool IsShort => 2 * (Until - GrantedAt) < Ttl;
 }

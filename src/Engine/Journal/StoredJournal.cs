@@ -17,8 +17,8 @@ internal sealed record StoredJournal(string Text, JournalCommit Commit)
         return new(JournalFormat.Write([], [], unknown), unknown);
     }
 
-    /// <summary>How much time has passed at least since the last write. The store began to count the lease's TTL after
-    /// the writer had read its clock.</summary>
+    /// <summary>A lower bound of the time since the last write. The store began to count the lease's TTL after the
+    /// writer had read its clock.</summary>
     public TimeSpan AgeAt(TimeSpan leaseLeft) => Later(Commit.Ttl - leaseLeft, TimeSpan.Zero);
 
     /// <summary>Whether the journal of a shared lease claims to list all holders, and has no unexpired record of this

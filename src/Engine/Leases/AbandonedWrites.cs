@@ -1,8 +1,8 @@
 namespace LockActors.Engine;
 
-/// <summary>The leases whose write had an unknown outcome, and whose request has ended. Such a write can reach the store
-/// after its removal, so the removal is repeated a few times. A later grant ends that, because it raises the fencing
-/// counter above their tokens.</summary>
+/// <summary>The leases whose write had an unknown outcome, and whose request has ended. Such a write can reach the
+/// store after its removal, so the removal is repeated a few times. A later grant stops the repetitions, because it
+/// raises the fencing counter above their tokens.</summary>
 internal sealed class AbandonedWrites
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
@@ -15,10 +15,11 @@ internal sealed class AbandonedWrites
 
     public void Add(in StaleLeases.Entry lease, TimeSpan now) => _writes.Add((lease, FirstDelay, now + FirstDelay));
 
-    /// <summary>Forgets a lease that the store has removed, and so has received.</summary>
+    /// <summary>Stops repeating the removal of a lease. The store has removed it, which shows that its write has
+    /// arrived.</summary>
     public void OnRemoved(LeaseId lease) => _writes.RemoveAll(write => write.Lease.Lease == lease);
 
-    /// <summary>Makes the leases whose next removal is due stale again.</summary>
+    /// <summary>Adds the leases whose next removal is due to the <see cref="StaleLeases"/> again.</summary>
     public void RepeatDue(ref StaleLeases stale, TimeSpan now)
     {
         foreach (var (lease, delay, _) in _writes.FindAll(write => write.Due <= now))

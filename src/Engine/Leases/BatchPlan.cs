@@ -48,8 +48,8 @@ internal sealed class BatchPlan
         return Count == 0 ? write : AddTo(write, countsPermits ? QuotasOf(write) : [], write.Token, recorder, now);
     }
 
-    /// <summary>Adds the tokens that the waiters need to an extension, and their time if it is to serve them all.
-    /// </summary>
+    /// <summary>Adds the fencing tokens that the waiters need to an extension. If it is expected to serve them all, its
+    /// TTL is also raised to the longest of theirs.</summary>
     public StoreEffect MakeRoomIn(in StoreEffect extension, bool expectsPermits) => extension with
     {
         MoreTokens = Math.Max(extension.MoreTokens, Count),
@@ -60,8 +60,8 @@ internal sealed class BatchPlan
     public StoreEffect AddToExtension(in StoreEffect extension, HolderRecorder? recorder, TimeSpan now) =>
         AddTo(extension, QuotasOf(extension), extension.Fence, recorder, now);
 
-    /// <param name="quotas">Empty if the store cannot refuse a part of the batch. It then gets the journal with the
-    /// batch as the only one.</param>
+    /// <param name="quotas">Empty if the store cannot refuse a part of the batch. The write then carries only the
+    /// journal that includes the batch.</param>
     /// <param name="last">The fencing token before that of the first waiter.</param>
     private StoreEffect AddTo(
         in StoreEffect write, int[] quotas, FencingToken last, HolderRecorder? recorder, TimeSpan now)

@@ -44,7 +44,8 @@ internal struct FencingTokenSource
 
     public void OnWriterGranted(FencingToken last) => Stored = Stored with { LastOfWriter = last };
 
-    /// <summary>Whether a lease is exclusive, and a later one has been stored since.</summary>
+    /// <summary>Whether a loaded lease is exclusive, and older than the latest lease that this process has written or
+    /// extended.</summary>
     public readonly bool IsSuperseded(RestoredLease found) =>
         !found.Lease.IsOfGroup && found.Token < Stored.FirstOfLatestLease;
 

@@ -4,8 +4,8 @@ namespace LockActors.Engine;
 /// or library, or a lease that the store lost.</summary>
 internal struct GrantPause()
 {
-    /// <summary>Until this time a refusal may be caused by a released lease that another process has yet to remove.
-    /// Even try-acquires wait for it.</summary>
+    /// <summary>When to write the next grant after a refusal that a released lease may have caused, which another
+    /// process has yet to remove. Even try-acquires wait until then.</summary>
     public TimeSpan InDoubtUntil = LongAgo;
 
     private int _polls;
@@ -33,8 +33,8 @@ internal struct GrantPause()
         _lost = null;
     }
 
-    /// <summary>Pauses for an outside holder. The store is polled with backoff, and when the holder's key
-    /// expires.</summary>
+    /// <summary>Pauses grants, because another process or a third-party client holds the lock. The store is polled with
+    /// backoff, and when the holder's key expires.</summary>
     public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)
     {
         Outside = limits.IsOverlong(heldFor) ? LockState.HeldOverlong : LockState.HeldOutside;
@@ -50,7 +50,7 @@ internal struct GrantPause()
         _polls = 0;
     }
 
-    /// <summary>Pauses for a lease that the store lost, because its holders may not know that yet.</summary>
+    /// <summary>Pauses grants after the store has lost a lease, because its holders may still rely on it.</summary>
     public void ForLoss(in Holders holders, TimeSpan until, TimeSpan now)
     {
         var told = holders.Known.Where(static holder => holder.HasValidity).Append(holders.Unknown).OfType<Holder>();
@@ -60,8 +60,9 @@ internal struct GrantPause()
 
     public readonly bool IsForLoss(TimeSpan now) => BarredUntil > now && _lost is [_, ..];
 
-    /// <summary>Whether a stored lease is older than the one that was lost. It has ended, and a standby has restored it
-    /// from outdated memory. A holder of permits has a higher token than its own lease too.</summary>
+    /// <summary>Whether a stored lease is older than the one that was lost. Such a lease has ended, and a standby has
+    /// restored it from outdated memory. The semaphore lease that the holder belongs to does not count, because a
+    /// holder of permits has a higher token than its own lease.</summary>
     public readonly bool PrecedesLoss(RestoredLease found, TimeSpan now) =>
         IsForLoss(now) && _lost is [var holder, ..] && holder.Token > found.Token
         && !(found.Lease.IsOfSemaphore && holder.Lease.IsIn(found.Lease));

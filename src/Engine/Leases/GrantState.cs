@@ -6,7 +6,7 @@ internal struct GrantState
 {
     public bool IsProvisional { readonly get; private set; }
 
-    /// <summary>Whether the journal has the holder only for the confirm window, so that its confirmation must be
+    /// <summary>Whether the journal records the holder only for the confirm window, so that its confirmation must be
     /// written.</summary>
     public bool HasShortRecord { readonly get; set; }
 
@@ -27,7 +27,8 @@ internal struct GrantState
     /// <summary>Whether the grant ends with the confirm window, here or in the journal.</summary>
     public readonly bool AwaitsConfirmation => IsProvisional || HasShortRecord;
 
-    /// <summary>Creates a new grant, which lasts until a deadline while its validity is unknown.</summary>
+    /// <summary>Creates the state of a new grant. Until its validity is set, it expires at the given deadline.
+    /// </summary>
     public static GrantState For(Waiter waiter, bool isProvisional, TimeSpan deadline) =>
         new() { IsProvisional = isProvisional, AnsweredCall = waiter.Call, Delay = waiter.Delay, Deadline = deadline };
 
@@ -62,13 +63,13 @@ internal struct GrantState
         IsProvisional = false;
     }
 
-    /// <summary>Makes the grant final, because another activation has served its holder. A validity must follow.
+    /// <summary>Makes the grant final, because another activation has served its holder. Its validity must be set next.
     /// </summary>
     public void OnServedElsewhere() => IsProvisional = false;
 
     public void ForgetAnsweredCall() => AnsweredCall = default;
 
-    /// <summary>Takes in a new validity, which never shortens an earlier one.</summary>
+    /// <summary>Applies a new validity, which never shortens an earlier one.</summary>
     /// <param name="validUntil">When that validity has certainly ended, with clock drift.</param>
     /// <param name="confirmBy">The end of a confirm window that begins now.</param>
     public void Extend(TimeSpan validUntil, TimeSpan confirmBy)
@@ -77,7 +78,7 @@ internal struct GrantState
         Deadline = IsProvisional ? Earlier(FullDeadline, confirmBy) : FullDeadline;
     }
 
-    /// <summary>Makes the grant that of a writer, which is final and has no validity yet.</summary>
+    /// <summary>Resets the state after an upgrade. The writer's grant is final, and has no validity yet.</summary>
     public void OnUpgraded() =>
         this = this with { IsProvisional = false, HasShortRecord = false, FullDeadline = default };
 }

@@ -2,8 +2,9 @@ namespace LockActors.Engine;
 
 /// <summary>One holder of the lock: the only holder of an exclusive lock, a reader, or a holder of permits. A
 /// re-entrancy scope that acquires an exclusive lock repeatedly is one holder with several requests.</summary>
-/// <remarks>No renewal clears a request's mark as done, because a renewal may still be in flight when it is set, and
-/// another request of the scope may still be working.</remarks>
+/// <remarks>A request is marked as done when its work has finished, and it only keeps the lock until the lease expires
+/// (<c>MinHold</c>). No renewal clears that mark, because a renewal may still be in flight when it is set, and another
+/// request of the scope may still be working.</remarks>
 internal sealed class Holder
 {
     public LeaseId Lease;
@@ -38,15 +39,17 @@ internal sealed class Holder
     /// <summary>See <see cref="HolderRecord.Until"/>.</summary>
     public TimeSpan RecordedUntil;
 
-    /// <summary>Whether it has joined a hot read lock, and no journal lists it yet.</summary>
+    /// <summary>Whether it is a reader that is recorded in the background (<see cref="ReaderRate"/>), and no journal
+    /// lists it yet.</summary>
     public bool IsUnrecorded;
 
     /// <summary>Whether it holds an exclusive lease and is done, and no store call has carried that mark yet.
     /// </summary>
     public bool HasUnsentDoneMark;
 
-    /// <summary>Null unless it was resumed as one of the <see cref="UnknownHolders"/>, so that it may have ended
-    /// before. It is then the limit that its saved lock named, or 0.</summary>
+    /// <summary>The semaphore limit that its saved lock named, or 0, if it was resumed as one of the
+    /// <see cref="UnknownHolders"/>. Such a holder may have ended before the resume. Null for any other holder.
+    /// </summary>
     public int? UnprovenLimit;
 
     /// <summary>See <see cref="LockRequest.AllowMixedLimits"/>.</summary>
@@ -77,7 +80,8 @@ internal sealed class Holder
     /// <summary>The requests that are marked as done, or null if there are none.</summary>
     public RequestId[]? DoneRequests => _done is { Count: > 0 } ? [.. _done] : null;
 
-    /// <summary>Whether no code works under the lock any more, so that the end of the lease is no loss.</summary>
+    /// <summary>Whether the work of all its holds has finished, so that the end of the lease does not count as a lost
+    /// lock.</summary>
     public bool IsDone => _done?.Count == Count && !MayHaveMoreRequests;
 
     /// <summary>Whether it may upgrade to the writer. An upgradeable reader counts as two permits, so its lease id

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>The limits that the holders of a semaphore have named. Holders that do not allow mixed limits all have the
-/// same one, which is fixed until only other holders are left.</summary>
+/// <summary>Tracks the semaphore limits that the holders have requested. Holders that do not allow mixed limits all
+/// have the same limit, which cannot change until the last of them has left.</summary>
 internal struct HolderLimits
 {
     private int _holders;
@@ -23,7 +23,7 @@ internal struct HolderLimits
     public readonly bool Accept(LockRequest request) =>
         request.AllowMixedLimits || Fixed == 0 || Fixed == request.Limit;
 
-    /// <summary>Takes the limit of a request that is about to be added as a holder.</summary>
+    /// <summary>Updates <see cref="Current"/> for a request that is about to be added as a holder.</summary>
     public void OnAdmitting(LockRequest request) =>
         Current = request.MixesLimits && _mixing < _holders ? Current : request.Limit;
 

@@ -2,12 +2,14 @@ namespace LockActors.Engine;
 
 /// <summary>Collects the changes of a shared lease's holders until the store has them, and turns them into the next
 /// write of the <see cref="HolderJournal"/>.</summary>
-/// <remarks>The plain readers of a hot lock are recorded in the background. That begins only when the store has a
-/// journal which says so, and ends before the write that takes it back.</remarks>
+/// <remarks>The plain readers of a hot lock (<see cref="ReaderRate"/>) are recorded in the background. That begins only
+/// once the stored journal says that it may omit readers, and ends before the write that declares it complete again.
+/// </remarks>
 internal sealed class HolderRecorder
 {
-    /// <summary>A snapshot replaces a journal that has more than twice its lines, plus those of this many writes. On
-    /// average, a change therefore costs the same with any number of holders.</summary>
+    /// <summary>How many writes of slack a journal has before it is compacted. A snapshot replaces it when it has more
+    /// than twice the lines of that snapshot, plus the lines of this many writes. On average, a change therefore costs
+    /// the same with any number of holders.</summary>
     private const int SpareWrites = 8;
     private const int MaxSpareLines = 256;
 
@@ -92,13 +94,14 @@ internal sealed class HolderRecorder
         _endedInJournal = 0;
     }
 
-    /// <summary>Handles a write whose outcome is unknown. One that only renewed is left to its holders to repeat.
-    /// If every shared lease repeated it too, those writes would keep a slow store from ever catching up.</summary>
+    /// <summary>Handles a write whose outcome is unknown. If it only renewed holders, it is not repeated here, because
+    /// they retry their renewals. If every shared lease repeated it too, those writes would keep a slow store from ever
+    /// catching up.</summary>
     public void OnFailed() =>
         _sync = _hasUnacknowledgedChanges ? _sync | JournalSync.Unacknowledged : _sync & ~JournalSync.Unacknowledged;
 
-    /// <summary>Adds waiters to the write that was just created. They count once <see cref="OnBatchWritten"/> is
-    /// called.</summary>
+    /// <summary>Adds waiters to the write that was just created. They count as recorded once
+    /// <see cref="OnBatchWritten"/> is called.</summary>
     public HolderJournal Propose(ReadOnlySpan<HolderRecord> waiters)
     {
         _isBatchUnacknowledged = true;
@@ -114,8 +117,8 @@ internal sealed class HolderRecorder
         _isBatchUnacknowledged = false;
     }
 
-    /// <summary>Drops the journal. The last ends are kept, in case another activation has taken the lease over and
-    /// still lists those holders.</summary>
+    /// <summary>Drops the journal. The list of recently ended holders is kept, in case another activation has taken the
+    /// lease over and still lists those holders.</summary>
     public void OnLeaseEnded()
     {
         _journal = null;
@@ -190,7 +193,7 @@ internal sealed class HolderRecorder
         var records = (_journal is null ? holders.Known : _changed).Select(each => each.ToRecord(hasPermits)).ToArray();
         var ended = _journal is null ? [] : _ended.Skip(_endedInJournal).Select(static each => each.Lease).ToArray();
 
-        // A placeholder that covers upgradeable readers too must not be prolonged.
+        // The placeholder for unknown holders must not be prolonged if it may stand for an upgradeable reader.
         var lacksOnlyReaders = !hasPermits && holders.KnowsLimitedShares;
         _readerRecording = (lacksOnlyReaders && _readers.IsHot(now), _readerRecording) switch
         {

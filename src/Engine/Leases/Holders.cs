@@ -6,7 +6,7 @@ internal struct Holders()
     public Permits Permits = new();
     public HolderLimits Limits;
 
-    /// <summary>Exists only while the lock is shared.</summary>
+    /// <summary>The readers or holders of permits by lease id. Null unless the lock is shared.</summary>
     private Dictionary<LeaseId, Holder>? _byLease;
     private Dictionary<RequestId, Holder>? _byRequest;
     private Holder? _spare;

@@ -33,11 +33,12 @@ internal struct Lease
     /// <summary>When the lease has certainly expired in the store.</summary>
     public TimeSpan Deadline;
 
-    /// <summary>When it has expired even if an extension that this machine has not seen succeed was applied.</summary>
+    /// <summary>When the lease has expired at the latest, if the store has applied an extension whose outcome is
+    /// unknown here.</summary>
     public TimeSpan MayLastUntil;
 
-    /// <summary>When it expires according to the activation that it has migrated from, or null. A replica may have
-    /// missed the renewal that promised this.</summary>
+    /// <summary>When it expires according to the activation that it has migrated from, or null. The store may show an
+    /// earlier expiry, if a replica has missed the last renewal.</summary>
     public TimeSpan? MigratedUntil;
 
     /// <summary>The holder that the store records for recovery. Of several holders it is the first.</summary>
@@ -110,8 +111,8 @@ internal struct Lease
 
     public readonly bool IsHeld => !Id.IsNone;
 
-    /// <summary>Whether another process granted it, and this one has not extended it yet. A confirmation must then be
-    /// written to the store, because another activation may still count the grant as unconfirmed.</summary>
+    /// <summary>Whether another activation wrote it last, and this one has not extended it since. A confirmation must
+    /// then be written to the store, because another activation may still count the grant as unconfirmed.</summary>
     public readonly bool IsUnclaimed => State is LeaseState.Recovered or LeaseState.Inherited;
 
     /// <summary>Whether this machine writes the lease again after a data loss.</summary>
@@ -121,8 +122,8 @@ internal struct Lease
     /// with its last holder until an extension has claimed it, which fails if they have changed.</summary>
     public readonly bool AwaitsClaim => Knowledge.HasLoadedHolders && IsUnclaimed;
 
-    /// <summary>Whether this machine granted it. Another process may have promised more time than this one ever does.
-    /// </summary>
+    /// <summary>Whether this machine granted it, and has seen no change by another activation. Any other lease may last
+    /// longer than this process's limits allow.</summary>
     public readonly bool IsGrantedHere => State is LeaseState.Granted or LeaseState.Private;
 
     /// <summary>Whether this machine has granted all holders of a shared lease, or has loaded them.</summary>
@@ -199,7 +200,8 @@ internal struct Lease
     };
 
     /// <summary>Creates one extension that serves all pending renewals, and keeps the time that is left.</summary>
-    /// <param name="isDone">Whether its holder is done, so that a claim protects no work and needs no margin.</param>
+    /// <param name="isDone">Whether its holder is done, so that a claim protects no work and needs no
+    /// <see cref="ClaimMargin"/>.</param>
     public readonly StoreEffect Extension(
         ReadOnlySpan<RenewalRequest> wanted, bool takesTokens, bool isDone, LockLimits limits, Moment now)
     {
@@ -253,17 +255,19 @@ internal struct Lease
         RestoreFor(left, now);
     }
 
-    /// <summary>Makes the next write last at least this long, because the loaded lease may lack a renewal.</summary>
+    /// <summary>Raises the lease's remaining time to at least the given time for the next write, because the loaded
+    /// lease may lack a renewal.</summary>
     public void RestoreFor(TimeSpan left, TimeSpan now)
     {
         Ttl = Later(Ttl, now + left - CountedFrom);
         Deadline = Later(Deadline, now + left);
     }
 
-    /// <summary>Stops relying on more than a TTL from now, because a change in flight may set it.</summary>
+    /// <summary>Limits the remaining time that this machine relies on to the given TTL, because a write in flight may
+    /// shorten the lease to that.</summary>
     public void LimitTo(TimeSpan ttl, TimeSpan now) => Ttl = Earlier(Ttl, now + ttl - CountedFrom);
 
-    /// <summary>Continues from the stored form of this exclusive lease, which another activation has changed.</summary>
+    /// <summary>Replaces this exclusive lease with its stored version, which another activation has changed.</summary>
     /// <param name="knowsAllHolds">Whether that activation has only claimed it.</param>
     public void OnReloaded(in Lease found, bool knowsAllHolds)
     {

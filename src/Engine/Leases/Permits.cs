@@ -6,7 +6,8 @@ namespace LockActors.Engine;
 /// permits, and reserves some of them for each service, with fencing tokens for its holders.</summary>
 internal struct Permits()
 {
-    /// <summary>How many fencing tokens for future holders an extension reserves in such a store.</summary>
+    /// <summary>How many fencing tokens for future holders an extension reserves, if the store counts permits.
+    /// </summary>
     public const int TokensAtOnce = 16;
 
     /// <summary>How many fencing tokens an extension reserves where permits are admitted without a write.</summary>
@@ -20,8 +21,8 @@ internal struct Permits()
     /// <summary>The permits that the store has reserved for this service, or null if it has all permits.</summary>
     public int? Reserved;
 
-    /// <summary>The limit against which the store last checked <see cref="Reserved"/>. With the permits of other
-    /// services, a lower one may be exceeded.</summary>
+    /// <summary>The limit against which the store last checked <see cref="Reserved"/>. Together with the permits of
+    /// other services, the reservation may exceed a lower limit.</summary>
     public int CheckedLimit;
 
     /// <summary>Whether a holder has left since the store last replied.</summary>
@@ -91,8 +92,9 @@ internal struct Permits()
     public readonly bool LacksFor([NotNullWhen(true)] Waiter? next) =>
         next is { Request: { Mode: LockMode.Semaphore } request } && HasRoomFor(request) && !Fits(request);
 
-    /// <summary>A request that allows mixed limits takes a released permit only from the store, because other services
-    /// may have taken more than its limit allows since the permit was reserved.</summary>
+    /// <summary>Whether the reservation covers a request. One that allows mixed limits gets a released permit only
+    /// after a store call, because other services may have taken more than its limit allows since the permit was
+    /// reserved.</summary>
     private readonly bool IsReservedFor(LockRequest request) => Taken + request.Permits <= Reserved && TokensLeft > 0
         && request.Limit >= CheckedLimit && !(request.AllowMixedLimits && HolderLeftSinceReply);
 }

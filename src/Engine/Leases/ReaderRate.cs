@@ -2,8 +2,8 @@ namespace LockActors.Engine;
 
 /// <summary>Tells whether a read lock is hot: it gets new readers so fast that waiting for the store would halve their
 /// rate.</summary>
-/// <remarks>The plain readers of such a lock are recorded in the background. Any number of them may hold it, so an
-/// unknown one costs only time.</remarks>
+/// <remarks>The plain readers of such a lock are recorded in the background. Any number of them may hold it, so one
+/// that is missing from the journal can only delay other requests.</remarks>
 internal struct ReaderRate()
 {
     private const int HotCount = 100;

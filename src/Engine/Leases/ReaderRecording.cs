@@ -9,6 +9,7 @@ internal enum ReaderRecording : byte
     /// <summary>Before they are answered, but the last journal says that it may omit readers.</summary>
     Announced,
 
-    /// <summary>In the background, which the store has acknowledged.</summary>
+    /// <summary>In the background, after they are answered. The store has acknowledged a journal that says it may omit
+    /// readers.</summary>
     Deferred,
 }

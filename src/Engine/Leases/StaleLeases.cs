@@ -9,7 +9,8 @@ internal struct StaleLeases
 
     public readonly int Count => _entries?.Count ?? 0;
 
-    /// <summary>Whether a grant needs no removal before it, because it can replace one lease itself.</summary>
+    /// <summary>Whether a grant can be written without a removal first. Its write can replace at most one stale lease.
+    /// </summary>
     public readonly bool AllowGrant => Count <= 1;
 
     public readonly Entry First => Count == 0 ? default : _entries![0];

@@ -1,8 +1,8 @@
 namespace LockActors.Engine;
 
 /// <summary>The rules for a shared lease that was adopted without a complete record of its holders, because its writer
-/// kept no journal, the store has none, or its silo crashed while the lock was hot. Until it would have expired, any id
-/// of its group may be a holder's.</summary>
+/// kept no journal, the store has none, or its silo crashed while the lock was hot. Until it would have expired, any
+/// lease id that belongs to the shared lease may be that of a holder.</summary>
 internal static class UnknownHolders
 {
     /// <summary>Adds the placeholder for unknown holders. Operators see it as the lease's first holder.</summary>
@@ -49,8 +49,9 @@ internal static class UnknownHolders
             UnprovenLimit = asked.Resume?.Limit,
         });
 
-    /// <summary>Finds a holder whose resume was accepted, but for which there is no room now that other holders have
-    /// called. Its share stays blocked for as long as it may rely on it.</summary>
+    /// <summary>Finds a resumed holder that no longer fits, now that other holders have identified themselves. The
+    /// placeholder for unknown holders is prolonged, so that its share of the lock stays blocked for as long as it may
+    /// rely on it.</summary>
     public static Holder? TakeSurplus(this in Holders holders, in Lease lease)
     {
         var isSemaphore = holders.Mode == LockMode.Semaphore;

@@ -6,7 +6,8 @@ namespace LockActors.Engine;
 /// graph.</summary>
 internal sealed class WaitForEdges
 {
-    /// <summary>Bounds the list, because a holder may wait in many tasks at once.</summary>
+    /// <summary>The most edges that are kept. The list needs a bound, because a holder may wait in many tasks at once.
+    /// </summary>
     private const int MaxEdges = 64;
 
     private readonly List<(AwaitedLock Awaited, TimeSpan Until)> _all = [];

@@ -32,12 +32,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether the store has reported possible data loss since the state arrived.</summary>
     public bool MayBeLost { get; set; }
 
-    /// <summary>Whether the exported state has a holder.</summary>
+    /// <summary>Whether the exported state includes the given holder.</summary>
     public bool Lists(LeaseId holder) =>
         Left.Lease?.Lease == holder || Left.Readers.Any(reader => reader.Lease == holder);
 
-    /// <summary>Whether the store may have a lease that was written for a waiter, without an answer. Only a load finds
-    /// it, so one is needed even if that waiter has given up since.</summary>
+    /// <summary>Whether the store may have a lease that the previous activation wrote for a waiter, but never granted.
+    /// Only a load finds it, so a load is needed even if that waiter has given up since.</summary>
     public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);
 
     /// <summary>Whether the exported lease must be written again after the first load. If the store lacks it, only a
@@ -46,11 +46,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         !Left.IsRecovered && (MayBeLost || (found is null && fence <= Left.Fence));
 
     /// <summary>Whether the fencing counter shows that an exported shared lease, which the store lacks, was claimed and
-    /// ended by another activation. A verification shows that for an exclusive lease.</summary>
+    /// ended by another activation. For an exclusive lease, a later verification detects that instead.</summary>
     public bool HasEndedElsewhere(FencingToken fence) =>
         Left.Lease is { Lease.IsOfGroup: true } && !MayBeLost && fence > Left.Fence;
 
-    /// <summary>Whether the store has gone back to before the exported lease, and has an earlier one instead.</summary>
+    /// <summary>Whether the exported lease is newer than the stored one, because the store has reverted to an earlier
+    /// state.</summary>
     public bool Succeeds(RestoredLease? found, FencingToken fence, TimeSpan now) =>
         found is not null && LeaseAt(now) is { } exported && fence < exported.Token
         && !(found.Lease.IsOfGroup && exported.Lease.IsSameGroup(found.Lease));
@@ -59,7 +60,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public RestoredLease? LeaseAt(TimeSpan now) =>
         Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;
 
-    /// <summary>Exports the lease and its holders again, for a key that migrates on before it was loaded.</summary>
+    /// <summary>Exports the lease and its holders again, for a key that migrates again before it was loaded.</summary>
     /// <returns>Null if there is no lease, or it has expired.</returns>
     public LeftKey? PassOn(TimeSpan now)
     {
@@ -150,8 +151,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         }
     }
 
-    /// <summary>Adds what the store does not record. It has the whole TTL of an unconfirmed grant, which must expire as
-    /// early as it would have.</summary>
+    /// <summary>Adds the details that the journal lacks to the loaded holders. The journal has the whole TTL of an
+    /// unconfirmed grant, but that grant must still expire with its confirm window.</summary>
     private void CompleteLoaded(ref Holders holders)
     {
         foreach (var each in Left.Readers)

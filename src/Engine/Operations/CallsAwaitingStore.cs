@@ -5,7 +5,7 @@ namespace LockActors.Engine;
 /// <summary>Calls that wait for the lease store. One store call serves all that had arrived when it began.</summary>
 internal struct CallsAwaitingStore<T>
 {
-    /// <summary>Created for the first call, because most keys never have one.</summary>
+    /// <summary>The waiting calls. The list is created for the first call, because most keys never have one.</summary>
     private List<T>? _all;
     private int _asked;
 

@@ -15,7 +15,7 @@ internal struct DeferredAnswers
     public void AddRevoke(CallId call) =>
         _answers.Add(new() { Call = call, Kind = AnswerKind.Revoked, NeedsStore = true });
 
-    /// <summary>The store call that begins now serves all answers so far.</summary>
+    /// <summary>Marks all waiting answers as served by the store call that begins now.</summary>
     public void MarkAsked() => _answers.MarkAsked();
 
     /// <summary>Corrects the number of holds that the releases have left, after a load has found other holds.</summary>
@@ -45,7 +45,8 @@ internal struct DeferredAnswers
         SendAsked(decision);
     }
 
-    /// <summary>Sends the answers that are true without the store, because it is failing.</summary>
+    /// <summary>Sends the answers that do not depend on the store's reply. It is used while the store is failing.
+    /// </summary>
     public void SendUnwritten(Decision decision)
     {
         foreach (var entry in _answers.Take(static entry => !entry.NeedsStore))

@@ -30,8 +30,8 @@ internal struct KeyLoader(bool mayWriteFirst)
 
     public void RequireLoadBeforeWrite() => MayWriteFirst = false;
 
-    /// <summary>Makes the next store call a load, which shows whether another activation has the shared lease.
-    /// </summary>
+    /// <summary>Requests a load to learn why the store has refused a call, such as that another activation has claimed
+    /// the lease.</summary>
     public void Explain(StoreCallPurpose refused)
     {
         Refused = refused;

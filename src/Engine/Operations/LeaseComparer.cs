@@ -1,14 +1,14 @@
 namespace LockActors.Engine;
 
-/// <summary>Compares the lease in memory with a reply of the store, and names the <see cref="Evidence"/>. It changes
-/// nothing and decides nothing, which is left to <see cref="ReplyTable"/>.</summary>
+/// <summary>Compares the lease in memory with a reply of the store, and classifies the difference as
+/// <see cref="Evidence"/>. It changes nothing and decides nothing, which is left to <see cref="ReplyTable"/>.</summary>
 /// <param name="lease">The lease in memory.</param>
 /// <param name="stored">The leases that a load has found.</param>
 /// <param name="fence">The fencing counter that it has found.</param>
 /// <param name="refused">The call whose refusal the load is to explain, or none.</param>
 internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, FencingToken fence, StoreCallPurpose refused)
 {
-    /// <summary>How many refusals in a row a restore survives.</summary>
+    /// <summary>How many times in a row a refused restore may be retried.</summary>
     private const int MostRefusedRestores = 2;
 
     public required uint Service { get; init; }
@@ -32,7 +32,9 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
         return new(kind, refusal.Fence, ShowsEnd(lease, refusal.Fence)) { HeldFor = refusal.HeldFor };
     }
 
-    /// <summary>An unclaimed lease has ended if the store has another one, or still has its fencing counter.</summary>
+    /// <summary>Classifies a refused verification. A recovered lease has ended if the store has another lease, or still
+    /// has a fencing counter for the key. An inherited one has ended if the store has another lease, or a higher
+    /// counter.</summary>
     public static Evidence OfRefusedVerification(in Lease lease, in StoreRefusal refusal)
     {
         var hasOther = refusal.Kind != StoreRefusalKind.Absent;
@@ -98,12 +100,12 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
     }
 
     /// <summary>Whether a fencing counter shows that another instance has ended a lease. That instance raises the
-    /// counter if the lease was written here, and otherwise just keeps it.</summary>
+    /// counter if this machine wrote the lease, and otherwise leaves it unchanged.</summary>
     private static bool ShowsEnd(in Lease lease, FencingToken fence) =>
         lease.State == LeaseState.Recovered ? fence >= lease.Token : fence.Value > lease.StoredFence;
 
-    /// <summary>The activation that granted an inherited lease has stopped, and a release through any other instance
-    /// raises the fencing counter.</summary>
+    /// <summary>Whether a fencing counter shows that an inherited lease has ended. The activation that granted it has
+    /// stopped, and a release through any other instance raises the fencing counter.</summary>
     private static bool ShowsEndOfInherited(in Lease lease, FencingToken fence) => fence.Value > lease.Fence;
 
     private Evidence? OfRefusedRestore() =>

@@ -21,7 +21,7 @@ internal struct LeaseUpgrader()
         queue.First is { IsUpgrade: true } && (lease.IsUnclaimed || !lease.Former.IsNone);
 
     /// <summary>The lowest token that an upgrade can have. Every activation gives the writer the same lease id, so only
-    /// a higher fencing counter keeps a rollback from undoing the upgrade that another activation has granted.
+    /// a higher fencing counter prevents a rollback from undoing an upgrade that another activation has granted.
     /// </summary>
     public static FencingToken TokenFor(in Lease lease) => new(lease.Fence + 1);
 

@@ -48,8 +48,8 @@ internal sealed class LoadRequest
     public bool IncludesHolder(RestoredLease found) =>
         found.Lease.IsOfGroup ? Holder.IsIn(found.Lease) : Holder == found.Lease;
 
-    /// <summary>Finds the longest lease in <see cref="Others"/>, if <see cref="Token"/> is null or belongs to
-    /// it.</summary>
+    /// <summary>Finds the lease to revoke: the one in <see cref="Others"/> with the most time left, provided that
+    /// <see cref="Token"/> is null or belongs to it.</summary>
     public RestoredLease? ToRevoke(FencingToken fence)
     {
         if (Others.MaxBy(static lease => lease.Left) is not { } found)

@@ -15,7 +15,7 @@ internal struct PendingRenewals
     public readonly bool AskForGrant =>
         Array.Exists(Asked.ToArray(), static call => !call.Request.IsNone || call.Confirmation is not null);
 
-    /// <summary>Whether there are such calls, and none of them is that of a holder.</summary>
+    /// <summary>Whether the last extension serves only <see cref="RewriteLease"/>, and no call of a holder.</summary>
     public readonly bool AskOnlyForRewrite =>
         !Asked.IsEmpty && Array.TrueForAll(Asked.ToArray(), static call => call.Holder.IsNone);
 
@@ -44,7 +44,7 @@ internal struct PendingRenewals
 
     public void Add(in RenewalRequest renewal) => _calls.Add(renewal);
 
-    /// <summary>Lets the extension in flight serve a repetition of one of its calls.</summary>
+    /// <summary>Adds a repeated call to the extension in flight, if that already serves the original call.</summary>
     public bool TryAddRepeated(in RenewalRequest repeated)
     {
         foreach (ref readonly var call in _calls.Asked)

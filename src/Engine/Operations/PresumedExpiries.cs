@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>The expiries of holders that another activation has granted, until the store confirms them. It does so by
-/// accepting the next grant, which it would refuse if a holder had renewed elsewhere.</summary>
+/// <summary>Holds back the expiry events of holders that another activation has granted, until the store confirms them.
+/// It does so by accepting the next grant, which it would refuse if a holder had renewed elsewhere.</summary>
 internal sealed class PresumedExpiries
 {
     private readonly List<Fact> _ends = [];
@@ -12,12 +12,13 @@ internal sealed class PresumedExpiries
 
     public void Add(in Fact end, TimeSpan leaseDeadline, TimeSpan now)
     {
-        // The polls of the store have shown whatever happened before the last one.
+        // A renewal or release before the last poll of the store would have been noticed.
         _ends.Add(end with { GrantedElsewhereAt = now - end.Lasted, InferredFrom = now - Backoff.Last });
         _confirmableUntil = Later(leaseDeadline, now) + Backoff.Last;
     }
 
-    /// <summary>Reports the expiries, because the store has accepted a grant.</summary>
+    /// <summary>Reports the expiry events after the store has accepted a grant, unless that grant is too late to
+    /// confirm them.</summary>
     public void Confirm(Decision decision, TimeSpan now)
     {
         foreach (var end in now <= _confirmableUntil ? _ends : [])

@@ -2,8 +2,9 @@ namespace LockActors.Engine;
 
 /// <summary>Remembers how the last requests of a key ended, so that a late or repeated call gets the first answer
 /// again. Outlives the machine of a free key.</summary>
-/// <remarks>Requests that were granted and released by one call each are kept apart, so that a busy lock does not push
-/// out its cancellations. Of clients in this process, which repeat no call late, only the last one is kept.</remarks>
+/// <remarks>Requests that were granted and released by one call each are kept in a separate buffer, so that on a busy
+/// lock they do not displace the cancellations. Of clients in this process, which repeat no call late, only the last
+/// one is kept.</remarks>
 internal sealed class EndedRequests
 {
     public const int Capacity = 64;
@@ -34,8 +35,8 @@ internal sealed class EndedRequests
     /// <summary><see cref="LastLease"/> if it was released or revoked, otherwise none.</summary>
     public LeaseId LastGivenUp => ReasonOf(LastLease).IsReleaseOrRevoke() ? LastLease : default;
 
-    /// <summary>Whether <see cref="LastLease"/> may have caused the refusal of a write, which would not have replaced
-    /// it at any remaining time.</summary>
+    /// <summary>Whether <see cref="LastLease"/> may have caused the refusal of a write. It cannot if the write was to
+    /// replace that lease regardless of its remaining time.</summary>
     public bool MayHaveBlocked(in StoreEffect write) =>
         !LastLease.IsNone && (write.Old != LastLease || write.OldLeftAtMost != Never);
 

@@ -1,13 +1,14 @@
 namespace LockActors.Engine;
 
 /// <summary>Limits how long one process keeps a lock busy, in a store that has no wait queue. Other processes can only
-/// poll there. If one has, the lock is left free for longer than their poll interval.</summary>
+/// poll there. If one of them wants the lock, it is left free for longer than their poll interval.</summary>
 internal sealed class Turn
 {
     /// <summary>How long the lock may be held almost without a break.</summary>
     public static readonly TimeSpan Length = TimeSpan.FromSeconds(3);
 
-    /// <summary>A waiting process of any release polls at least once a second.</summary>
+    /// <summary>How long the lock is left free for other processes. A waiting process of any LockActors version polls
+    /// at least once a second.</summary>
     public static readonly TimeSpan Gap = TimeSpan.FromSeconds(1.1);
 
     /// <summary>The time for which the lock was held, less twice the time for which it was free. A lock that is free
@@ -17,7 +18,7 @@ internal sealed class Turn
     private bool _isHeld;
 
     /// <summary>Whether the last grant followed a break. Its holder does not count as busy time, because a process that
-    /// holds a lock once, however long, has passed no other process.</summary>
+    /// holds a lock once, however long, has not overtaken any other process.</summary>
     private bool _isFirstGrant;
 
     /// <summary>Whether the removal that ended the turn has found that another process wants the lock.</summary>
@@ -57,8 +58,8 @@ internal sealed class Turn
         }
     }
 
-    /// <summary>When a waiter may get the lock. It gives up at most half of its wait timeout to the gap, and a
-    /// try-acquire gives up nothing.</summary>
+    /// <summary>When a waiter may get the lock. The gap delays it by at most half of its wait timeout, and never delays
+    /// a try-acquire.</summary>
     public TimeSpan NextGrantAt(Waiter waiter, TimeSpan now) => waiter.NoWait || !IsOver(now) || !(_isHeld || _isWanted)
         ? LongAgo
         : Earlier((_isHeld ? now : _since) + Gap, waiter.Since + ((waiter.WaitUntil - waiter.Since) / 2));

@@ -3,7 +3,8 @@ namespace LockActors.Engine;
 /// <summary>A request that is waiting in the queue, or whose lease is being written to the store.</summary>
 internal sealed class Waiter
 {
-    /// <summary>The reply to one batch of store calls can return this many waiters to one thread.</summary>
+    /// <summary>The size of the pool. The reply to one batch of store calls can return this many waiters to one thread.
+    /// </summary>
     private const int MaxSpares = 64;
 
     /// <summary>This thread's pool of waiters, shared by all machines. An uncontended lock needs a waiter only
@@ -16,7 +17,7 @@ internal sealed class Waiter
 
     public LockRequest Request = null!;
 
-    /// <summary>The lease id for the store.</summary>
+    /// <summary>The id under which its lease is written to the store.</summary>
     public LeaseId Lease;
 
     /// <summary>The lease id that the waiter gets. In a shared lease, it is combined with that lease's id.</summary>
@@ -56,7 +57,8 @@ internal sealed class Waiter
     /// position, but is skipped until it calls again.</summary>
     public bool IsDisconnected;
 
-    /// <summary>Whether a standby has served its latest call, and so counts how it ends.</summary>
+    /// <summary>Whether a standby has served its latest call, so that the standby reports how the request ends.
+    /// </summary>
     public bool IsServedElsewhere;
 
     /// <summary>Whether the waiter's timeout was extended after a process pause. Its next poll resets this.</summary>
@@ -97,7 +99,7 @@ internal sealed class Waiter
     /// <summary>Whether its latest call may be overdue, or reached a standby.</summary>
     public bool IsRerouted;
 
-    /// <summary>Until when its calls show that the caller waits here.</summary>
+    /// <summary>Until when its caller is assumed to wait at this activation, judging by its latest calls.</summary>
     private TimeSpan _wantedUntil;
 
     private TimeSpan _calledAt;
@@ -162,12 +164,12 @@ internal sealed class Waiter
         return waiter;
     }
 
-    /// <summary>Takes the first or a repeated call of its request.</summary>
+    /// <summary>Updates the waiter for the first or a repeated call of its request.</summary>
     public void OnCall(CallId call, LockRequest request, TimeSpan now)
     {
         if (Request is { IsProxied: true, AlwaysConfirms: true } && !request.AlwaysConfirms)
         {
-            // Its caller has turned to a server that is no such proxy.
+            // Its caller has switched to a server that does not confirm grants on its behalf.
             Request = Request with { AlwaysConfirms = false };
         }
 
@@ -186,7 +188,7 @@ internal sealed class Waiter
             WaitUntil = Later(WaitUntil, now + LockRequest.OverdueAfter);
         }
 
-        // A try-acquire does not stay for its offer, so any offer that it takes counts.
+        // A try-acquire leaves the queue when it is offered an upgrade, so the offer that it takes is not checked.
         var wantedUntil = !request.AlwaysConfirms ? Never
             : request.TakesOffer && OfferedUntil > now ? OfferedUntil
             : request.IsOverdue || call.IsNone ? LongAgo
@@ -195,11 +197,12 @@ internal sealed class Waiter
         OfferedUntil = LongAgo;
     }
 
-    /// <summary>Whether its caller is known to wait here. One that does not always confirm is taken at its word.
-    /// </summary>
+    /// <summary>Whether its caller is known to still wait at this activation. That is always assumed for a request
+    /// without <see cref="LockRequest.AlwaysConfirms"/>.</summary>
     public bool IsStillWanted(TimeSpan now) => now < _wantedUntil;
 
-    /// <summary>Whether its caller, which always confirms, may have turned to another activation by now.</summary>
+    /// <summary>Whether the request has waited so long that its caller may have repeated it at another activation. It
+    /// applies only with <see cref="LockRequest.AlwaysConfirms"/>.</summary>
     public bool IsAnswerOverdue(TimeSpan now) => Request.AlwaysConfirms && now - Since > LockRequest.OverdueAfter;
 
     /// <summary>Whether a standby and its grain may both know the request, because its call took a detour or its polls
@@ -207,16 +210,17 @@ internal sealed class Waiter
     public bool MayBeServedElsewhere(LockLimits limits, TimeSpan now) =>
         IsRerouted || (HasOpenCall ? IsAnswerOverdue(now) : HasStoppedPolling(limits, now));
 
-    /// <summary>Whether the provisional hold of its scope needs a confirmation of its own, which a renewal is not. A
-    /// proxy sends that for a caller that may be gone, which would block the lock for its TTL. So it is asked only if
-    /// the request may have ended at another activation.</summary>
+    /// <summary>Whether its provisional hold of a scope needs an explicit confirmation, because a renewal does not
+    /// confirm a hold. A proxy confirms even for a caller that is gone, which would block the lock for its TTL. So a
+    /// proxy is asked to confirm only if the request may have ended at another activation.</summary>
     public bool ConfirmsItsHold(LockLimits limits, TimeSpan now) =>
         Request.AlwaysConfirms && (!Request.IsProxied || MayBeServedElsewhere(limits, now));
 
     public bool HasStoppedPolling(LockLimits limits, TimeSpan now) =>
         !HasOpenCall && now - _calledAt > limits.LivenessWindow / 4;
 
-    /// <summary>The wait that determines its position in the store's wait queue. A try-acquire has none.</summary>
+    /// <summary>How long it has waited, which determines its position in the store's wait queue. A try-acquire has
+    /// none.</summary>
     public TimeSpan? WaitedInStore(TimeSpan now) => NoWait ? null : now - Since;
 
     /// <summary>Whether its open call must be answered with the queue position, although its wait goes on.</summary>
@@ -231,14 +235,15 @@ internal sealed class Waiter
     public bool Reenters(ReentrancyScope scope) =>
         Request.ReentrancyScope == scope && Request.Mode == LockMode.Exclusive;
 
-    /// <summary>Lets it wait for the store's reply, even if its own wait is shorter than that takes.</summary>
+    /// <summary>Marks it as waiting only for the store's reply, and extends a wait timeout that is too short for that.
+    /// </summary>
     public void BeginSettling(TimeSpan until)
     {
         IsSettling = true;
         WaitUntil = Later(WaitUntil, until);
     }
 
-    /// <summary>Returns to its own wait, because it has turned out to wait for a holder.</summary>
+    /// <summary>Restores its original wait timeout, because it has turned out to wait for a holder.</summary>
     public void EndSettling()
     {
         IsSettling = false;

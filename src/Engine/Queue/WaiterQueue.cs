@@ -57,8 +57,9 @@ internal struct WaiterQueue()
 
     public readonly Waiter? Find(Predicate<Waiter> matches) => Find(matches, static (waiter, test) => test(waiter));
 
-    /// <summary>Whether the queue can take a request. An extra request gets only a position that is spare, and does not
-    /// count against ordinary ones, which have nowhere else to wait.</summary>
+    /// <summary>Whether the queue can take a request. A request with <see cref="LockRequest.IsExtra"/> is queued only
+    /// if there is spare room. It does not count against the limit for ordinary requests, which have nowhere else to
+    /// wait.</summary>
     public readonly bool HasRoomFor(LockRequest request, int maxWaiters) =>
         (request.IsExtra ? Count : Count - _extraCount) < maxWaiters;
 
@@ -84,8 +85,8 @@ internal struct WaiterQueue()
         return waiter;
     }
 
-    /// <summary>Takes in what a later call of a waiter reports: that it has waited longer than was known, which moves
-    /// it forward, and the backlog of its client.</summary>
+    /// <summary>Applies what a later call of a waiter reports: that it has waited longer than was known, which moves it
+    /// forward, and the backlog of its client.</summary>
     public void OnPolled(Waiter waiter, LockRequest request, TimeSpan now)
     {
         var since = now - Waiter.WaitedOf(request);

@@ -6,7 +6,7 @@ internal enum ReentryRecording : byte
     /// <summary>The scope has not re-entered here since the last load.</summary>
     None,
 
-    /// <summary>It has, and the next write must say so.</summary>
+    /// <summary>The scope has re-entered here, and the next write must record that.</summary>
     Pending,
 
     Stored,

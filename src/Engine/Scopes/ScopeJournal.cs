@@ -7,7 +7,7 @@ namespace LockActors.Engine;
 /// lists the scope's holds. Every write is a snapshot. A lease without a scope has one only once its holder is done.
 /// </summary>
 /// <remarks>Its version is the lease's last fencing token. A process that does not write the journal adds a token when
-/// it claims the lease, so the journal then no longer counts.
+/// it claims the lease, which makes the journal out of date.
 /// <code>
 /// S STATE REQUEST       a hold, oldest first; STATE is U, H, D or E for a HoldState
 /// C1 ...                the end of the write, as in JournalFormat
@@ -16,8 +16,8 @@ internal static class ScopeJournal
 {
     private const string StateLetters = "UHDE";
 
-    /// <summary>Combines the journals that several masters have of one lease. Those of a scope can come from several
-    /// activations, and count together. Of any other, the latest counts.</summary>
+    /// <summary>Combines the journals that several masters have of one lease. The journals of a scope can come from
+    /// several activations, so they are concatenated. For any other lease, the latest journal is used.</summary>
     public static string Merge(IReadOnlyList<string> oldestFirst) =>
         oldestFirst[^1].StartsWith("S ", StringComparison.Ordinal)
             ? string.Concat(oldestFirst.Distinct())
@@ -58,7 +58,8 @@ internal static class ScopeJournal
         }
     }
 
-    /// <summary>Reads the holds of a lease from its journal, or from those of several masters in a row.</summary>
+    /// <summary>Reads the holds of a lease from its journal, or from the concatenated journals of several masters.
+    /// </summary>
     /// <returns>Null if the journal is missing, damaged or out of date.</returns>
     public static OrderedDictionary<RequestId, HoldState>? Read(RestoredLease lease) =>
         lease.Journal is var (text, commit) && commit.UnknownFor <= TimeSpan.Zero

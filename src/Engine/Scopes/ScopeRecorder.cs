@@ -8,11 +8,12 @@ namespace LockActors.Engine;
 /// <param name="lease">The exclusive lease.</param>
 internal sealed class ScopeRecorder(LeaseId lease)
 {
-    /// <summary>How many ended holds stay in the journal, so that a late call of theirs does not enter again.</summary>
+    /// <summary>How many ended holds stay in the journal, so that a late copy of their acquire does not re-enter the
+    /// lock.</summary>
     private const int EndedHoldsKept = 32;
 
-    /// <summary>How many further ones are remembered here, in case the store goes back to a journal that has them.
-    /// </summary>
+    /// <summary>How many older ended holds are remembered in memory, in case the store reverts to a journal that lists
+    /// them.</summary>
     private const int EarlierHoldsKept = 4096;
 
     private readonly List<RequestId> _ended = [];
@@ -22,7 +23,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>The holds that the store has yet to acknowledge, and whose callers have not been answered.</summary>
     private readonly List<RequestId> _unwritten = [];
 
-    /// <summary>The hold that the lease was granted with as confirmed, although it may be withdrawn here.</summary>
+    /// <summary>The lease's first hold, which the store may list as confirmed even if it is withdrawn here.</summary>
     private RequestId _grantedHold;
 
     private int _endedInWrite;
@@ -233,7 +234,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         }
     }
 
-    /// <summary>Forgets the writes that the load has overtaken.</summary>
+    /// <summary>Discards the state of pending writes, which a load has made obsolete.</summary>
     private void Reset()
     {
         _unwritten.Clear();

@@ -9,12 +9,13 @@ internal readonly record struct Epoch(int Tokens)
     /// <summary>The tokens that a claim adds, or a change of a scope's holds.</summary>
     public const int Step = 1;
 
-    /// <summary>The tokens that the first re-entry adds at another activation than the granting one. The granting one
-    /// can then tell a re-entry from a claim, even without a journal.</summary>
+    /// <summary>The tokens that the first re-entry adds if it happens at an activation that did not grant the lease.
+    /// The granting activation can then tell a re-entry from a claim, even without a journal.</summary>
     public const int StepOfForeignReentry = 256;
 
     /// <summary>How far the claim of a shared lease raises the fencing counter. It skips the token of an upgrade that
-    /// the previous owner may have proposed, which would take that counter for its own write.</summary>
+    /// the previous owner may have proposed, because that owner would otherwise mistake the new counter for the result
+    /// of its own write.</summary>
     public const int StepOfSharedClaim = 2;
 
     /// <summary>The epoch of a shared lease. A write that names it depends on no epoch.</summary>
@@ -33,7 +34,7 @@ internal readonly record struct Epoch(int Tokens)
 
     public static Epoch Of(RestoredLease stored) => Of(stored.Lease, stored.TokenBlock);
 
-    /// <summary>The epoch that an extension leaves.</summary>
+    /// <summary>The epoch of the lease after an extension.</summary>
     public Epoch After(in StoreEffect extension) => Exists ? new(Tokens + extension.MoreTokens) : this;
 
     public bool IsAfter(Epoch other) => Tokens > other.Tokens;

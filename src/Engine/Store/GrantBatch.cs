@@ -14,7 +14,7 @@ internal sealed class GrantBatch
     public HolderRecord[] Holders { get; init; } = [];
 
     /// <summary>The effect's journal with <see cref="Holders"/> added, or null if there are none. A store that counts
-    /// permits writes it only if it reserves the last quota and the very tokens that the effect proposes. A later
+    /// permits writes it only if it reserves the last quota and exactly the tokens that the effect proposes. A later
     /// activation would otherwise grant permits that the lease does not have.</summary>
     public HolderJournal? Journal { get; init; }
 

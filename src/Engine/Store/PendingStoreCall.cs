@@ -26,8 +26,8 @@ internal struct PendingStoreCall()
 
     public readonly bool IsFailing => Retry.Tries > 0;
 
-    /// <summary>Whether an extension is in flight. No holder expires meanwhile, which is safe because store calls end
-    /// in bounded time.</summary>
+    /// <summary>Whether an extension or a verification is in flight. No holder expires meanwhile, which is safe because
+    /// store calls end in bounded time.</summary>
     public readonly bool IsExtending => Purpose is StoreCallPurpose.Renew or StoreCallPurpose.Verify;
 
     /// <summary>The waiters that the call in flight may serve, or null.</summary>
@@ -41,7 +41,8 @@ internal struct PendingStoreCall()
     /// <summary>Whether the store has failed, and the retry is not due yet or is in flight.</summary>
     public readonly bool IsBackingOff(TimeSpan now) => IsFailing && (IsBusy || Retry.At > now);
 
-    /// <summary>Delays a time until the next retry, if the store is failing.</summary>
+    /// <summary>Returns the given time, or that of the next retry if the store is failing and the retry is later.
+    /// </summary>
     public readonly TimeSpan NotBefore(TimeSpan due) => Later(due, Retry.At);
 
     public void Start(StoreCallPurpose purpose, in StoreEffect effect, TimeSpan now)

@@ -1,7 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>What a store has given to the lease that it wrote. A default value means what the write asked for.
-/// </summary>
+/// <summary>The fencing tokens and permits that a store has allocated to the lease that it wrote. A default value means
+/// that the lease got what the write asked for.</summary>
 /// <param name="Joined">The first token of the leases that a new lease has joined.</param>
 /// <param name="Fence">The last token that the store has allocated to the lease.</param>
 /// <param name="Permits">The permits that the lease now has.</param>

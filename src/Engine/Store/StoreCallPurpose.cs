@@ -10,8 +10,8 @@ internal enum StoreCallPurpose
     /// <summary>Checks that the store still has the lease.</summary>
     Verify,
 
-    /// <summary>Records that the holder of an exclusive lease is done, and leaves the lease's expiry as it is.
-    /// </summary>
+    /// <summary>Records that the holder of an exclusive lease has finished its work (<see cref="Holder.IsDone"/>), and
+    /// leaves the lease's expiry as it is.</summary>
     MarkDone,
     Upgrade,
     Remove,

@@ -41,9 +41,9 @@ public readonly partial record struct StoreEffect
     /// <param name="stored">The first token of the stored lease.</param>
     internal bool PredatesRewrite(long stored) => OldEpoch != 0 && Token.Value < stored;
 
-    /// <summary>The holds that the writer knows of a scope with a journal, ended ones too; otherwise null. Two
-    /// activations can reach the same epoch on different masters, so a master also refuses the change if its journal
-    /// has another confirmed hold.</summary>
+    /// <summary>The holds of the scope that the writer knows, including ended ones. Null unless the scope has a
+    /// journal. Two activations can reach the same epoch on different masters, so a master also refuses the change if
+    /// its journal has another confirmed hold.</summary>
     internal RequestId[]? KnownHolds { get; init; }
 
     /// <summary>For a removal: the epoch that the lease has if no other instance counts it as held. If it has another
@@ -76,7 +76,7 @@ public readonly partial record struct StoreEffect
     /// wait queue.</summary>
     internal bool EndsTurn { get; init; }
 
-    /// <summary>Whether a verification is of a lease that another process holds, and a request here wants.</summary>
+    /// <summary>Whether this verifies another process's lease, for which a request is waiting here.</summary>
     internal bool IsOfAnotherProcess { get; init; }
 
     /// <summary>Whether a removal also removes the shared leases of other lock services. Default: false.</summary>
@@ -120,8 +120,8 @@ public readonly partial record struct StoreEffect
     /// <summary>The further waiters that this write serves if the store has room for them, or null.</summary>
     internal GrantBatch? Batch { get; init; }
 
-    /// <summary>How many waiters a quota of a new lease serves. If the lease joins others, it takes that many tokens.
-    /// </summary>
+    /// <summary>How many waiters a new lease serves with the given number of permits. If the lease joins others, it
+    /// takes that many tokens.</summary>
     internal int CountServedBy(int quota) => Math.Max(1, Batch?.CountServedBy(quota) ?? 0);
 
     /// <summary>The most time that a lease can have left: the longest TTL plus drift. A key that lasts longer shows

@@ -10,8 +10,8 @@ internal enum StoreMode : byte
     /// </summary>
     LoadedByCaller,
 
-    /// <summary>A process without a server. It succeeds no other process, so after a data loss it leaves a lease that
-    /// it has only loaded to the process that granted it.</summary>
+    /// <summary>A process without a server. It never takes a key over from another process, so after a data loss it
+    /// leaves a lease that it has only loaded to the process that granted it.</summary>
     LocalService,
 
     /// <summary>A silo whose store has no journals, so that only the granting activation knows all holders.</summary>

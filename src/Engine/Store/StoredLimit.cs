@@ -1,11 +1,11 @@
 namespace LockActors.Engine;
 
-/// <summary>The limit that a store keeps for a semaphore, as one lease finds it. It is fixed while any lease has a
-/// holder that does not allow mixed limits. Otherwise it stays as it was, because a process that knows no mixed limits
-/// always compares it.</summary>
+/// <summary>The limit that a store keeps for a semaphore, from the point of view of one lease. It is fixed while any
+/// lease has a holder that does not allow mixed limits. Otherwise it stays as it was, because a process that does not
+/// support mixed limits always compares it with its own.</summary>
 /// <param name="Value">The stored limit.</param>
 /// <param name="IsFixedByOthers">Whether another lease fixes it.</param>
-/// <param name="Mixes">Whether this lease does not fix it.</param>
+/// <param name="Mixes">Whether this lease leaves the limit open, because its holders allow mixed limits.</param>
 internal readonly record struct StoredLimit(int Value, bool IsFixedByOthers, bool Mixes = false)
 {
     /// <summary>Whether a new lease is refused for its limit.</summary>
