@@ -9,8 +9,9 @@ public sealed partial class LockMachine
     /// waiters and records them.</summary>
     private bool ExpectsPermits => !_holders.Permits.AreScarce && !_holders.IsClosed && !_lease.IsUnclaimed;
 
-    /// <summary>Whether only the reply to the batch in flight may admit waiters: it is recording them, or the last
-    /// holder has left, and an earlier waiter of another process would be next.</summary>
+    /// <summary>Whether no waiter may be admitted until the store has replied to the batch in flight. That is so if the
+    /// batch records them as holders, or if the last holder has left, so that an earlier waiter of another process
+    /// would be next.</summary>
     private bool AwaitsBatch => _store.Batch is { } batch && (batch.Journal is not null || _holders.Count == 0);
 
     /// <summary>Chooses the waiters that can share a new lease with its first holder.</summary>

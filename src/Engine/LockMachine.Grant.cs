@@ -118,7 +118,8 @@ public sealed partial class LockMachine
                 Scope?.AwaitConfirmation(winner.Id, ConfirmDeadlineFor(winner.Delay));
                 if (!winner.Request.AlwaysConfirms)
                 {
-                    // The request has lost its proxy during the write, so the next renewal must correct the journal.
+                    // During the write, the request has moved to a server that does not confirm for it, so the next
+                    // renewal must correct the journal.
                     Scope?.Confirm(winner.Id);
                 }
             }
@@ -232,7 +233,7 @@ public sealed partial class LockMachine
             WaitForOutsideHolder(granting, effect, refusal.HeldFor);
             if (mayBeClaimed)
             {
-                _loader.Explain(StoreCallPurpose.Remove);
+                _loader.LoadAfterRefusalOf(StoreCallPurpose.Remove);
             }
         }
     }
@@ -265,7 +266,7 @@ public sealed partial class LockMachine
             waiter.HasLoadedAfterRefusal = true;
         }
 
-        _loader.Explain(StoreCallPurpose.Grant);
+        _loader.LoadAfterRefusalOf(StoreCallPurpose.Grant);
         ReturnToQueue(granting);
     }
 
@@ -281,7 +282,7 @@ public sealed partial class LockMachine
     private void WaitForOutsideHolder(Waiter granting, in StoreEffect refused, TimeSpan heldFor)
     {
         _staleLeases.Clear(refused.Old);
-        _pause.ForOutside(heldFor, _limits, Now);
+        _pause.PauseForOutsideHolder(heldFor, _limits, Now);
         _holders.Permits.AreScarce |= SharesReaders && refused.Lease.IsOfSemaphore;
         RefuseTries();
         RequeueOrDismiss(granting, AnswerKind.Busy);
@@ -529,7 +530,8 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Repeats a grant without a change, and without a promise: its confirmation asks the store.</summary>
+    /// <summary>Answers a repeated acquire with its existing grant, marked as provisional. The store is checked when
+    /// the caller confirms it.</summary>
     private void GrantProvisionally(in RenewalRequest asked, Holder holder)
     {
         var delay = asked.Reentry?.Delay ?? holder.Grant.Delay;

@@ -119,10 +119,10 @@ public sealed partial class LockMachine
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
-        lease = ConsultsStore && migration?.Succeeds(lease, fence, Now) == true ? null : lease;
+        lease = ConsultsStore && migration?.IsNewerThan(lease, fence, Now) == true ? null : lease;
         var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
         lease ??= ConsultsStore && migration?.HasEndedElsewhere(fence) == true ? null : migration?.LeaseAt(Now);
-        if (lease?.Left > TimeSpan.Zero && !IsOver(lease) && !_tokens.IsSuperseded(lease))
+        if (lease?.Left > TimeSpan.Zero && !TryMarkStale(lease) && !_tokens.IsSuperseded(lease))
         {
             Adopt(lease, fence, askedAt);
         }
@@ -137,7 +137,7 @@ public sealed partial class LockMachine
             }
 
             migration.MarkDoneHolds(_holders.Only);
-            NoteExpiredOnTheWay(migration.ReaderRequests, default);
+            NoteExpiredInMigration(migration.ReaderRequests, default);
             if (mayBeLost)
             {
                 RestoreLease();
@@ -152,18 +152,19 @@ public sealed partial class LockMachine
                 (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, IsDurable);
             }
         }
-        else if (migration?.Left.Lease is { } endedOnTheWay)
+        else if (migration?.Left.Lease is { } endedInMigration)
         {
-            var requests = migration.Left.Holds.DefaultIfEmpty(endedOnTheWay.Request).Union(migration.ReaderRequests);
-            NoteExpiredOnTheWay(requests, endedOnTheWay.Lease);
+            var requests = migration.Left.Holds.DefaultIfEmpty(endedInMigration.Request).Union(migration.ReaderRequests);
+            NoteExpiredInMigration(requests, endedInMigration.Lease);
         }
 
         ApplyEarlyHolderCalls();
     }
 
-    /// <summary>Ends the requests that held the lock before a migration, and no longer do.</summary>
+    /// <summary>Records as expired the requests that held the lock before a migration, and are not among the loaded
+    /// holders.</summary>
     /// <param name="lease">Their lease, if it has ended too.</param>
-    private void NoteExpiredOnTheWay(IEnumerable<RequestId> requests, LeaseId lease)
+    private void NoteExpiredInMigration(IEnumerable<RequestId> requests, LeaseId lease)
     {
         foreach (var request in requests.Where(request => _holders.Find(request) is null))
         {
@@ -207,7 +208,7 @@ public sealed partial class LockMachine
         {
             Ended?.Reopen(lease.Lease);
             _holders.Begin(LockMode.Exclusive);
-            var holder = _holders.Add(Holder.NamedBy(_lease, _lease.Deadline));
+            var holder = _holders.Add(Holder.FromLease(_lease, _lease.Deadline));
             SetValidityFromLease(holder);
             _scope = HasScope(lease) ? Scope ?? new(lease.Lease) : null;
             if (Scope?.Load(lease, holder, remembered: null, Ended, ConfirmDeadline) == true)

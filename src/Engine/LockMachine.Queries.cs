@@ -43,8 +43,8 @@ public sealed partial class LockMachine
             && ((_lease.IsUnclaimed && !OnlyProtectsHolders)
                 || _store.Batch is not null || _renewals.AskForGrant));
 
-    /// <summary>Whether the claim in flight serves no call, and only protects the holders that were known here. Another
-    /// activation has then restored the lease without them, or without their renewals.</summary>
+    /// <summary>Whether the claim in flight serves no call, and only writes back the holders that were known here. That
+    /// happens after another activation has restored the lease without them, or without their renewals.</summary>
     private bool OnlyProtectsHolders =>
         (_lease.MayBeLost || _holders.Unknown is not null) && _renewals.AskOnlyForRewrite;
 

@@ -21,7 +21,7 @@ public sealed partial class LockMachine
         else if (refused != StoreCallPurpose.None && Array.Find(leases, IsOfThisService) is { } other
             && (RecordsHolders || !other.Lease.IsOfGroup) && IsOfAnotherProcess(other))
         {
-            StartAgainFrom(other, fence);
+            ReloadLease(other, fence);
         }
         else if (refused == StoreCallPurpose.Remove && Array.Exists(leases, HasScope))
         {
@@ -42,7 +42,7 @@ public sealed partial class LockMachine
                 _renewals.RewriteLease();
                 break;
             case Reaction.Load:
-                _loader.Explain(
+                _loader.LoadAfterRefusalOf(
                     evidence.Kind == EvidenceKind.NotVerified ? StoreCallPurpose.Verify : StoreCallPurpose.Renew);
                 break;
             case Reaction.RaiseFence:
@@ -63,7 +63,7 @@ public sealed partial class LockMachine
                 ReloadScope(found, evidence.Fence);
                 break;
             case Reaction.Adopt:
-                StartAgainFrom(found.Lease.IsOfGroup || !IsOver(found) ? found : null, evidence.Fence);
+                ReloadLease(found.Lease.IsOfGroup || !TryMarkStale(found) ? found : null, evidence.Fence);
                 break;
             case Reaction.Forget:
                 ForgetSharedLease();
@@ -82,8 +82,8 @@ public sealed partial class LockMachine
         return reaction;
     }
 
-    /// <summary>Continues above the tokens that the previous owner has issued. Readers keep the token of their lease,
-    /// unless a load shows that the lease was written again with a higher one.</summary>
+    /// <summary>Raises the fencing counter in memory to cover the tokens that the previous owner has issued. Readers
+    /// keep the token of their lease, unless a load shows that the lease was written again with a higher one.</summary>
     private void RaiseFence(FencingToken fence)
     {
         _lease.Fence = fence.Value;
@@ -156,7 +156,7 @@ public sealed partial class LockMachine
         }
         else if (_lease.MayBeLost)
         {
-            _lease.RestoreFor(promised, Now);
+            _lease.KeepAtLeast(promised, Now);
             _renewals.RewriteLease();
             if (lacksReentry)
             {
@@ -178,8 +178,8 @@ public sealed partial class LockMachine
         }
     }
 
-    /// <summary>Treats a refusal that no change explains as a failure of the store, unless it is the first in a row.
-    /// The masters of a quorum can differ within an epoch, which the next write mends.</summary>
+    /// <summary>Backs off as after a store failure, if a load does not explain a refusal and it is not the first in a
+    /// row. The masters of a quorum can differ within one epoch, and the next write repairs that.</summary>
     private void BackOffIfRepeated()
     {
         if (_store.Refusals > 1)
@@ -196,7 +196,7 @@ public sealed partial class LockMachine
             PresumeExpiry(holder);
         }
 
-        StartAgainFrom(null, default);
+        ReloadLease(null, default);
     }
 
     /// <summary>Ends an exclusive lease that another instance has ended. A scope that was re-entering it had released
@@ -217,7 +217,7 @@ public sealed partial class LockMachine
 
     /// <summary>Replaces what is known here with the stored lease, if any, and runs the unanswered calls again.
     /// </summary>
-    private void StartAgainFrom(RestoredLease? found, FencingToken fence)
+    private void ReloadLease(RestoredLease? found, FencingToken fence)
     {
         UndoJoins(isFailure: false);
         var calls = _renewals.TakeAll();

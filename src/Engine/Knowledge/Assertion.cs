@@ -1,6 +1,6 @@
 namespace LockActors.Engine;
 
-/// <summary>Something that an answer would say, and that another instance may have made untrue.</summary>
+/// <summary>A fact that an answer from memory relies on, and that another instance may have invalidated.</summary>
 internal enum Assertion : byte
 {
     /// <summary>A confirmed holder still has its lease, and is not done. A re-entry, a repeated acquire and a repeated

@@ -21,8 +21,8 @@ internal enum EvidenceKind : byte
     /// <summary>A verification has not found the lease.</summary>
     NotVerified,
 
-    /// <summary>A load has found what another activation made of the lease: other holders, a higher token, an upgrade,
-    /// or the read lock of an upgrade that was undone.</summary>
+    /// <summary>A load has found the lease as another activation has changed it: other holders, a higher token, an
+    /// upgrade, or the read lock of an upgrade that was undone.</summary>
     Successor,
 
     /// <summary>A load has found the lease of a scope in another epoch, or after a refused extension.</summary>

@@ -29,7 +29,7 @@ internal enum LeaseEvent : byte
     /// </summary>
     RestoredElsewhere,
 
-    /// <summary>Another activation may have ended or renewed a share of the lease, which memory would admit a new
-    /// holder to.</summary>
+    /// <summary>The lease in memory may be outdated, because another activation may have ended or renewed one of its
+    /// holders. No new holder may join until the lease has been extended.</summary>
     MayHaveEnded,
 }

@@ -12,10 +12,11 @@ internal enum Reaction : byte
     /// <summary>Loads the key, to learn why the store has refused.</summary>
     Load,
 
-    /// <summary>Continues above the stored fencing counter, and repeats the claim.</summary>
+    /// <summary>Raises the fencing counter in memory to the stored one, and repeats the claim.</summary>
     RaiseFence,
 
-    /// <summary>Counts on unknown holders until the stored lease expires, and repeats the claim.</summary>
+    /// <summary>Assumes that the lease has unknown holders until the stored lease expires, and repeats the claim.
+    /// </summary>
     ExpectUnknownHolders,
 
     /// <summary>Claims the lease again from its earlier id.</summary>

@@ -34,7 +34,7 @@ internal struct FencingTokenSource
         now.UnixMicroseconds - token.Value is > 0 and < MaxAge and var age ? TimeSpan.FromMicroseconds(age)
             : TimeSpan.Zero;
 
-    public void See(Moment now) => _latestTime = Math.Max(_latestTime, now.UnixMicroseconds);
+    public void ObserveClock(Moment now) => _latestTime = Math.Max(_latestTime, now.UnixMicroseconds);
 
     public void RaiseTo(long token) => _last = Math.Max(_last, token);
 

@@ -35,7 +35,7 @@ internal struct GrantPause()
 
     /// <summary>Pauses grants, because another process or a third-party client holds the lock. The store is polled with
     /// backoff, and when the holder's key expires.</summary>
-    public void ForOutside(TimeSpan heldFor, LockLimits limits, TimeSpan now)
+    public void PauseForOutsideHolder(TimeSpan heldFor, LockLimits limits, TimeSpan now)
     {
         Outside = limits.IsOverlong(heldFor) ? LockState.HeldOverlong : LockState.HeldOutside;
         _pollAt = now + Earlier(Backoff.Delay(++_polls) / 2, heldFor) + TimeSpan.FromMilliseconds(1);
@@ -51,7 +51,7 @@ internal struct GrantPause()
     }
 
     /// <summary>Pauses grants after the store has lost a lease, because its holders may still rely on it.</summary>
-    public void ForLoss(in Holders holders, TimeSpan until, TimeSpan now)
+    public void PauseForLostLease(in Holders holders, TimeSpan until, TimeSpan now)
     {
         var told = holders.Known.Where(static holder => holder.HasValidity).Append(holders.Unknown).OfType<Holder>();
         _lost = [.. BarredUntil > now ? _lost ?? [] : [], .. told.Select(static holder => holder.Copy())];

@@ -95,7 +95,7 @@ internal sealed class Holder
     public TimeSpan Deadline => Grant.Deadline;
 
     /// <summary>Creates the holder that the store has recorded for a lease.</summary>
-    public static Holder NamedBy(in Lease lease, TimeSpan until) => new()
+    public static Holder FromLease(in Lease lease, TimeSpan until) => new()
     {
         Lease = lease.Id,
         Name = lease.Holder,

@@ -252,12 +252,12 @@ internal struct Lease
     public void OnRestoredElsewhere(TimeSpan left, TimeSpan now)
     {
         On(LeaseEvent.RestoredElsewhere);
-        RestoreFor(left, now);
+        KeepAtLeast(left, now);
     }
 
     /// <summary>Raises the lease's remaining time to at least the given time for the next write, because the loaded
     /// lease may lack a renewal.</summary>
-    public void RestoreFor(TimeSpan left, TimeSpan now)
+    public void KeepAtLeast(TimeSpan left, TimeSpan now)
     {
         Ttl = Later(Ttl, now + left - CountedFrom);
         Deadline = Later(Deadline, now + left);

@@ -9,7 +9,7 @@ internal static class UnknownHolders
     public static void ExpectUnknown(this ref Holders holders, in Lease lease, TimeSpan until)
     {
         holders.NoteDue(until);
-        holders.Unknown = Holder.NamedBy(lease, until);
+        holders.Unknown = Holder.FromLease(lease, until);
         holders.Unknown.CountedFrom = lease.CountedFrom;
         holders.LacksOnlyReaders = false;
     }

@@ -52,7 +52,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
 
     /// <summary>Whether the exported lease is newer than the stored one, because the store has reverted to an earlier
     /// state.</summary>
-    public bool Succeeds(RestoredLease? found, FencingToken fence, TimeSpan now) =>
+    public bool IsNewerThan(RestoredLease? found, FencingToken fence, TimeSpan now) =>
         found is not null && LeaseAt(now) is { } exported && fence < exported.Token
         && !(found.Lease.IsOfGroup && exported.Lease.IsSameGroup(found.Lease));
 

@@ -32,7 +32,7 @@ internal struct KeyLoader(bool mayWriteFirst)
 
     /// <summary>Requests a load to learn why the store has refused a call, such as that another activation has claimed
     /// the lease.</summary>
-    public void Explain(StoreCallPurpose refused)
+    public void LoadAfterRefusalOf(StoreCallPurpose refused)
     {
         Refused = refused;
         Requests.Add(new());
