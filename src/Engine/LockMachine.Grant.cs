@@ -252,11 +252,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether the lease that has refused a grant may be the waiter's own, or that of its scope.</summary>
     private bool MustLoadToRefuse(Waiter waiter) =>
-        !waiter.HasLoadedAfterRefusal && (MustLoadToRefuse(waiter.Request) || MayBeLateUnnoticed(waiter));
-
-    /// <summary>Whether a waiter's call does not say when it was first made, so that it may be a late one.</summary>
-    private bool MayBeLateUnnoticed(Waiter waiter) =>
-        waiter is { NoWait: false, Request: { AlwaysConfirms: false, IsInProcess: false } } && RecordsHolders;
+        !waiter.HasLoadedAfterRefusal && (MustLoadToRefuse(waiter.Request) || (RecordsHolders && !waiter.NoWait));
 
     private void LoadAfterRefusal(Waiter granting)
     {
@@ -384,7 +380,7 @@ public sealed partial class LockMachine
 
         if (_holders.Find(waiter.IdIn(_lease.Id)) is { } identified)
         {
-            // It has confirmed a provisional grant that was undone since, and was taken for an unknown holder.
+            // It has confirmed a provisional grant that was undone since, and was treated as an unknown holder.
             _holders.AssignRequest(identified, waiter.Request);
             ServeAsHolder(waiter, identified);
             return;

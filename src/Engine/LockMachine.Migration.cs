@@ -152,10 +152,10 @@ public sealed partial class LockMachine
                 (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, IsDurable);
             }
         }
-        else if (migration?.Left.Lease is { } endedInMigration)
+        else if (migration?.Left.Lease is { } ended)
         {
-            var requests = migration.Left.Holds.DefaultIfEmpty(endedInMigration.Request).Union(migration.ReaderRequests);
-            NoteExpiredInMigration(requests, endedInMigration.Lease);
+            var requests = migration.Left.Holds.DefaultIfEmpty(ended.Request).Union(migration.ReaderRequests);
+            NoteExpiredInMigration(requests, ended.Lease);
         }
 
         ApplyEarlyHolderCalls();

@@ -7,11 +7,6 @@ internal static class ClaimMargin
     /// <summary>An upper bound of the usual latency of a grant in the store.</summary>
     private static readonly TimeSpan SlowestGrant = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Whether the next extension is such a claim. That of a shared lease shows in its new id, and a lease that
-    /// was re-entered is confirmed. Two activations can claim those in turn, which must not add up.</summary>
-    public static bool IsNeededFor(in Lease lease) =>
-        lease is { IsUnclaimed: true, Id.IsOfGroup: false, IsReentered: false };
-
     /// <summary>Returns the TTL for the extension that claims a lease.</summary>
     public static TimeSpan AddTo(TimeSpan ttl, LockLimits limits) =>
         Later(ttl, Earlier(ttl + (2 * Drift.Of(ttl)) + SlowestGrant, limits.MaxTtl));

@@ -24,6 +24,10 @@ internal struct Lease
     /// raises it further.</summary>
     public long StoredFence;
 
+    /// <summary>Values of the fencing counter below <see cref="StoredFence"/> that no write of this machine can have
+    /// left, because its failed writes have skipped them. Both ends are excluded.</summary>
+    public (long Above, long Below) SkippedFences;
+
     public TimeSpan Ttl;
     public TimeSpan GrantedAt;
 
@@ -146,6 +150,11 @@ internal struct Lease
         _ => Epoch,
     };
 
+    /// <summary>Whether the next extension needs the <see cref="ClaimMargin"/>. The claim of a shared lease shows in
+    /// its new id, and a re-entered lease is confirmed. Two activations can claim those in turn, and the margins would
+    /// add up.</summary>
+    private readonly bool NeedsClaimMargin => IsUnclaimed && !Id.IsOfGroup && !IsReentered;
+
     /// <summary>Whether the store may have the lease under the given id.</summary>
     public readonly bool IsStoredAs(LeaseId id) => IsHeld && (id == Id || id == Former);
 
@@ -227,7 +236,7 @@ internal struct Lease
                 : Deadline - now.Monotonic,
             Fence = new(takesTokens ? Math.Max(fence, now.UnixMicroseconds) : fence),
             MoreTokens = takesTokens ? Permits.TokensAtOnce : epochTokens,
-            Ttl = ClaimMargin.IsNeededFor(this) && !isDone ? ClaimMargin.AddTo(ttl, limits) : ttl,
+            Ttl = NeedsClaimMargin && !isDone ? ClaimMargin.AddTo(ttl, limits) : ttl,
 
             // The store shortens a lease that lasts longer. By then a shared lease has this process's id.
             Longest = IsGrantedHere || Id.IsOfGroup ? longest : default,
@@ -291,12 +300,25 @@ internal struct Lease
         Deadline = Later(Deadline, Drift.GrantorDeadline(now, left));
     }
 
+    /// <summary>Records that an extension with an unknown outcome may have raised the fencing counter.</summary>
+    public void OnMayBeExtended(in StoreEffect effect)
+    {
+        var (above, below) = SkippedFences == default ? (StoredFence, long.MaxValue) : SkippedFences;
+        SkippedFences = effect.LastToken.Value > above ? (above, Math.Min(below, effect.Fence.Value)) : SkippedFences;
+        StoredFence = Math.Max(StoredFence, effect.LastToken.Value);
+    }
+
+    /// <summary>Whether only another instance can have raised the fencing counter to a value.</summary>
+    public readonly bool IsRaisedElsewhere(FencingToken fence) =>
+        fence.Value > StoredFence || (fence.Value > SkippedFences.Above && fence.Value < SkippedFences.Below);
+
     /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
     {
         On(LeaseEvent.Extended);
         Former = default;
         IsShortening = false;
+        SkippedFences = default;
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
         Epoch = Epoch.After(effect);

@@ -102,7 +102,7 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
     /// <summary>Whether a fencing counter shows that another instance has ended a lease. That instance raises the
     /// counter if this machine wrote the lease, and otherwise leaves it unchanged.</summary>
     private static bool ShowsEnd(in Lease lease, FencingToken fence) =>
-        lease.State == LeaseState.Recovered ? fence >= lease.Token : fence.Value > lease.StoredFence;
+        lease.State == LeaseState.Recovered ? fence >= lease.Token : lease.IsRaisedElsewhere(fence);
 
     /// <summary>Whether a fencing counter shows that an inherited lease has ended. The activation that granted it has
     /// stopped, and a release through any other instance raises the fencing counter.</summary>

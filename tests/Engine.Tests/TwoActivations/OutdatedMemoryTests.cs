@@ -85,11 +85,13 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Key.Run(Grain, static rig => rig.Drain()).To(2, AnswerKind.Unavailable);
     }
 
-    /// <summary>A caller of the grain's own methods sends no time, so no call of it counts as late.</summary>
-    [Fact]
-    public void RepeatedWait_OfARequestThatWasGrantedElsewhere_GetsThatGrant()
+    /// <summary>The call is not late, or its caller sends no time.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void RepeatedWait_OfARequestThatWasGrantedElsewhere_GetsThatGrant(bool sendsTime)
     {
-        var request = Request(1) with { AlwaysConfirms = false, Wait = TimeSpan.FromMinutes(1) };
+        var request = Request(1) with { AlwaysConfirms = sendsTime, Wait = TimeSpan.FromMinutes(1) };
         var lease = Hold(Standby, request);
 
         Assert.Equal(lease, Acquire(Grain, request).Lease);

@@ -87,6 +87,32 @@ public sealed class StoreCutTests : GrainAndStandby
         Assert.Equal((StoreVerb.Remove, lease), (Grain.Effect.Verb, Grain.Effect.Lease));
     }
 
+    /// <summary>The failed write has proposed a token above the counter that the standby leaves.</summary>
+    [Theory]
+    [InlineData(true, AnswerKind.Granted)]
+    [InlineData(false, AnswerKind.Busy)]
+    public void Lease_ThatIsGoneAfterAFailedWrite_IsFreeOnlyIfTheStandbyHasEndedIt(bool isReleased, AnswerKind answer)
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Semaphore));
+        Pass(1);
+        Grain.Acquire(Request(2, LockMode.Semaphore));
+        if (isReleased)
+        {
+            Release(Standby, lease, 1);
+        }
+        else
+        {
+            Key.Store.Apply(Grain.Effect, Key.Now);
+            Key.Store.LoseData();
+        }
+
+        Grain.Failed();
+        Pass(1);
+        Key.Run(Grain, static rig => rig.Expire());
+
+        Assert.Equal(answer, Acquire(Grain, Request(3)).Kind);
+    }
+
     [Fact]
     public void Try_ThatFitsAndWaitsBehindAFailedVerification_IsNotRefused()
     {

@@ -22,7 +22,6 @@ public class MigrationStateTests
             IsReentered = true,
             Left = TimeSpan.FromSeconds(1),
         },
-        IsRecovered = true,
         Holds = [Some.Request(1), Some.Request(2)],
         HeldFor = TimeSpan.FromSeconds(2),
         ConfirmWithin = TimeSpan.FromSeconds(3),
@@ -50,6 +49,10 @@ public class MigrationStateTests
 
         Assert.Equal([Some.Request(2)], back.DoneHolds);
     }
+
+    [Fact]
+    public void RecoveredLease_ComesBackAsRecovered() =>
+        Assert.True(Read(LeftKeyJson.ToBytes(Full with { IsRecovered = true })).IsRecovered);
 
     [Fact]
     public void Readers_ComeBackAsTheyWere()

@@ -6,20 +6,15 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>Fixed seeds of the <see cref="World"/>. LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds.</summary>
 public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper output) : IClassFixture<SimulationProcess>
 {
-    /// <summary>The faults of the engine that these seeds find, and that are not mended yet.</summary>
+    /// <summary>The findings of these seeds. Each is a limit that the store's data leaves.</summary>
     private static readonly (int Seed, Rule Rule)[] KnownFindings =
     [
-        // A write that has timed out takes effect late, and its lease stays although no caller has received it.
-        (333, Rule.NoOrphanedLease),
-
-        // In a store without holder records, an activation ends the holders of a lease that another one has claimed.
-        (314, Rule.Isolation), (395, Rule.Isolation), (515, Rule.Isolation),
-
-        // In such a store, a standby lets a request wait for the permit that the paused grain has written for it.
-        (541, Rule.NoOrphanedLease),
-
         // A release is repeated at another activation, which cannot know that the first attempt has succeeded.
         (224, Rule.ReleaseSucceeds),
+
+        // In a store without holder records, a standby lets a request wait for the permit that the paused grain has
+        // written for it.
+        (541, Rule.NoOrphanedLease),
     ];
 
     [Theory]
