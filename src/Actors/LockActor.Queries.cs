@@ -27,7 +27,13 @@ public sealed partial class LockActor
         }
 
         var found = Describe(load);
-        if (!isAnswered || found.State is not (LockState.Free or LockState.HeldOutside or LockState.HeldOverlong)
+        if (!isAnswered)
+        {
+            // Another instance may have granted the lock.
+            return found.State == LockState.Free ? found with { State = LockState.Paused } : found;
+        }
+
+        if (found.State is not (LockState.Free or LockState.HeldOutside or LockState.HeldOverlong)
             || await _table.Store.LookOutsideAsync(Key).ConfigureAwait(false) is not { } outside)
         {
             return found;

@@ -45,6 +45,9 @@ public sealed partial class LockMachine
                 _loader.LoadAfterRefusalOf(
                     evidence.Kind == EvidenceKind.NotVerified ? StoreCallPurpose.Verify : StoreCallPurpose.Renew);
                 break;
+            case Reaction.TakeToken:
+                TakeToken(evidence.Fence);
+                break;
             case Reaction.RaiseFence:
                 RaiseFence(evidence.Fence);
                 break;
@@ -91,6 +94,18 @@ public sealed partial class LockMachine
         if (_lease.IsUnclaimed && _holders.Mode == LockMode.Shared)
         {
             _loader.Requests.Add(new());
+        }
+    }
+
+    /// <summary>Gives the readers that have not been answered the stored fencing counter as their token.</summary>
+    private void TakeToken(FencingToken token)
+    {
+        _lease.Token = token;
+        _lease.Fence = token.Value;
+        _tokens.RaiseTo(token.Value);
+        foreach (var holder in _holders.Known.Where(holder => !holder.HasValidity && _holders.Mode == LockMode.Shared))
+        {
+            holder.Token = token;
         }
     }
 

@@ -12,6 +12,10 @@ internal enum Reaction : byte
     /// <summary>Loads the key, to learn why the store has refused.</summary>
     Load,
 
+    /// <summary>Assumes that the lease was written again with the stored fencing counter as its token, and repeats the
+    /// claim.</summary>
+    TakeToken,
+
     /// <summary>Raises the fencing counter in memory to the stored one, and repeats the claim.</summary>
     RaiseFence,
 

@@ -10,6 +10,7 @@ internal static class ReplyTable
         (evidence.Kind, evidence.ShowsEnd, situation) switch
         {
             // The claim of a shared lease is refused. Without a complete journal, no load could show the new holders.
+            (LaterToken, _, { CanLoad: false }) => Reaction.TakeToken,
             (LaterToken, _, _) => Reaction.RaiseFence,
             (LaterExpiry, _, { IsUnclaimed: true, Kind: LeaseKind.SharedWithJournal }) => Reaction.Load,
             (LaterExpiry, _, _) => Reaction.ExpectUnknownHolders,

@@ -50,6 +50,22 @@ public sealed class WaiterAtFailingStoreTests : IDisposable
         Assert.Equal((LockOutcome.Queued, true, Cause), (poll.Outcome, poll.IsStoreFailing, poll.Cause));
     }
 
+    [Fact]
+    public async Task Lock_WithoutAKnownHolder_IsNotShownAsFreeIfTheLoadFails()
+    {
+        var lease = (await AcquireAsync(Some.LockRequest(1))).Grant!.LeaseId;
+        using var leaving = new CancellationTokenSource();
+        var waiting = Actor.AcquireAsync(Waiting(LockMode.Exclusive) with { Hold = null }, leaving.Token).AsTask();
+        await leaving.CancelAsync();
+        await ((Task)waiting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Actor.ReleaseAsync(lease).Soon();
+        _store.Throws = new IOException();
+
+        var shown = await Actor.DescribeAsync().Soon();
+
+        Assert.Equal((LockState.Paused, 1), (shown!.State, shown.WaiterCount));
+    }
+
     private static LockRequest Waiting(LockMode mode) =>
         Some.LockRequest(2) with { Mode = mode, Wait = TimeSpan.FromMinutes(1), Hold = TimeSpan.Zero };
 
