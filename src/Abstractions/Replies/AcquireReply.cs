@@ -20,6 +20,8 @@ public readonly record struct AcquireReply(
     LimitViolation? Violation = null,
     string? Cause = null)
 {
+    private readonly UncomparedFlag _storeFailing;
+
     /// <summary>Creates a reply without a cause.</summary>
     /// <param name="outcome">The outcome.</param>
     /// <param name="grant">The lease, when granted.</param>
@@ -42,7 +44,11 @@ public readonly record struct AcquireReply(
 
     /// <summary>Whether the lease store has failed the service's last call, so that the reply may be outdated.
     /// </summary>
-    internal bool IsStoreFailing { get; init; }
+    internal bool IsStoreFailing
+    {
+        get => _storeFailing.IsSet;
+        init => _storeFailing = new(value);
+    }
 
     /// <summary>Creates a reply that rejects a request for violating a limit.</summary>
     /// <param name="violation">The violated limit.</param>

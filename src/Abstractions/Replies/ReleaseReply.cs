@@ -17,6 +17,10 @@ public readonly record struct ReleaseReply(
     /// not carry this: a server keeps retrying after its client has exited.</summary>
     internal bool AwaitsStore { get; init; }
 
+    /// <summary>Whether a release that <see cref="AwaitsStore"/> may be repeated at another activation without its
+    /// request id, because its holder had no re-entrant holds.</summary>
+    internal bool IsIdempotent { get; init; }
+
     /// <summary>Whether the hold had been released before this call. The reply still equals the original one, as
     /// callers that retry expect.</summary>
     internal bool IsRepeated

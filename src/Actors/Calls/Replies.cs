@@ -55,6 +55,7 @@ public static class Replies
         AnswerKind.Released => new(ReleaseOutcome.Released, HoldsLeft: answer.HoldsLeft)
         {
             AwaitsStore = answer.AwaitsStore,
+            IsIdempotent = answer.IsIdempotent,
             IsRepeated = answer.IsRepeated,
             StaysHeldFor = answer.StaysHeldFor,
         },

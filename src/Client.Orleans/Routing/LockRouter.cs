@@ -172,7 +172,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 .ConfigureAwait(false);
         if (ShowsOutage(result))
         {
-            _ = result is ReleaseResult && policy.MayRunTwice
+            _ = result is ReleaseResult release && (policy.MayRunTwice || release.IsIdempotent)
                 ? RepeatAtStandbyAsync(used, Bind(send, state)).Observed()
                 : SurveyAsync();
         }

@@ -11,6 +11,9 @@ public sealed record ReleaseResult
     [NonSerialized]
     private UncomparedFlag _awaitsStore;
 
+    [NonSerialized]
+    private UncomparedFlag _idempotent;
+
     /// <summary>The outcome of the release.</summary>
     [Id(0)]
     public required ReleaseOutcome Outcome { get; init; }
@@ -41,5 +44,13 @@ public sealed record ReleaseResult
     {
         get => _awaitsStore.IsSet;
         set => _awaitsStore = new(value);
+    }
+
+    /// <inheritdoc cref="ReleaseReply.IsIdempotent"/>
+    [Id(6)]
+    internal bool IsIdempotent
+    {
+        get => _idempotent.IsSet;
+        set => _idempotent = new(value);
     }
 }

@@ -16,6 +16,9 @@ internal sealed class LeaseCacheState
     private TimeSpan _againAt;
     private TimeSpan _pause;
 
+    /// <summary>When the first recall since the last verification times out.</summary>
+    private TimeSpan _verifyFrom = Never;
+
     /// <summary>Until when try-acquires wait for the recall of a lease that may be idle.</summary>
     private TimeSpan _triesUntil;
 
@@ -70,8 +73,11 @@ internal sealed class LeaseCacheState
     /// recent recall.</summary>
     public bool MayBeIdle(TimeSpan now) => IsCached && _againAt <= now;
 
-    /// <summary>Whether the lease is cached, and its recall is yet to be sent or may still be answered.</summary>
-    public bool AwaitsRecall(TimeSpan now) => IsCached && (Since is null || IsAwaited(now));
+    /// <summary>Whether the lease is cached, and no recall has gone unanswered since its last verification. Otherwise
+    /// its client may have returned it to another activation.</summary>
+    public bool ReliesOnRecall(TimeSpan now) => IsCached && (now < _verifyFrom || IsAwaited(now));
+
+    public void OnVerified() => _verifyFrom = Never;
 
     public bool IsAwaited(TimeSpan now) => _triesUntil > now;
 
@@ -111,6 +117,7 @@ internal sealed class LeaseCacheState
         _againAt = default;
         _pause = default;
         _triesUntil = default;
+        _verifyFrom = Never;
     }
 
     /// <summary>Whether to send a recall now. It is repeated while a waiter needs the lease, because messages can be
@@ -131,6 +138,7 @@ internal sealed class LeaseCacheState
 
         _pause = _pause == default ? FirstPause : Earlier(_pause * 2, LongestPause);
         _againAt = now + _pause;
+        _verifyFrom = Earlier(_verifyFrom, now + CachedLease.RecallTimeout);
         return true;
     }
 

@@ -56,6 +56,10 @@ public readonly record struct Answer
     /// <summary>Whether the lease store failed to apply a release. The machine keeps retrying.</summary>
     internal bool AwaitsStore { get; init; }
 
+    /// <summary>Whether the released holder had no re-entrant holds, so that a repeated release cannot end another one.
+    /// </summary>
+    internal bool IsIdempotent { get; init; }
+
     /// <summary>Whether an earlier call had already released the hold.</summary>
     internal bool IsRepeated { get; init; }
 

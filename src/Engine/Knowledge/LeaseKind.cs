@@ -6,8 +6,8 @@ internal enum LeaseKind : byte
     /// <summary>One holder without a re-entrancy scope. A key without a lease has this kind too.</summary>
     Exclusive,
 
-    /// <summary>One holder whose client caches the lease. Once a recall has gone unanswered, the kind is
-    /// <see cref="Exclusive"/>.</summary>
+    /// <summary>One holder whose client caches the lease. After an unanswered recall, the kind is
+    /// <see cref="Exclusive"/> until the lease has been verified.</summary>
     Cached,
 
     /// <summary>A re-entrancy scope whose holds only one activation knows.</summary>

@@ -9,7 +9,10 @@ internal struct DeferredAnswers
     public readonly bool Any => _answers.Any;
 
     public void Add(in Answer answer) => _answers.Add(
-        new(answer.Call, answer.Kind, answer.Request, answer.HoldsLeft, answer.StaysHeldFor, answer.IsRepeated));
+        new(answer.Call, answer.Kind, answer.Request, answer.HoldsLeft, answer.StaysHeldFor, answer.IsRepeated)
+        {
+            IsIdempotent = answer.IsIdempotent,
+        });
 
     /// <summary>Adds the answer to a revoke that succeeds only if the store gets it.</summary>
     public void AddRevoke(CallId call) =>
@@ -70,6 +73,8 @@ internal struct DeferredAnswers
     {
         public bool NeedsStore { get; init; }
 
+        public bool IsIdempotent { get; init; }
+
         public Answer ToAnswer(bool awaitsStore) => new()
         {
             Call = Call,
@@ -79,6 +84,7 @@ internal struct DeferredAnswers
             StaysHeldFor = HeldFor,
             IsRepeated = IsRepeated,
             AwaitsStore = awaitsStore,
+            IsIdempotent = awaitsStore && IsIdempotent,
         };
     }
 }

@@ -109,6 +109,7 @@ internal static class GrainMessageMapper
         HoldsLeft = reply.HoldsLeft,
         IsRepeated = reply.IsRepeated,
         AwaitsStore = reply.AwaitsStore,
+        IsIdempotent = reply.IsIdempotent,
         StaysHeldFor = reply.StaysHeldFor,
     };
 

@@ -40,9 +40,9 @@ public sealed class StoreTests : IDisposable
         var place = await _store.NextAsync();
         var second = _service.AcquireAsync(Some.Key, Some.LockRequest(1)).AsTask();
 
-        Assert.Equal(LockOutcome.Unavailable, (await first.Soon()).Outcome);
         await place.GoAsync();
 
+        Assert.Equal(LockOutcome.Unavailable, (await first.Soon()).Outcome);
         var granted = await second.Soon();
         Assert.True(granted.IsGranted);
         var confirmed = await _service.ConfirmAsync(Some.Key, granted.Grant.LeaseId).Soon();

@@ -54,10 +54,8 @@ public sealed class WaiterAtFailingStoreTests : IDisposable
     public async Task Lock_WithoutAKnownHolder_IsNotShownAsFreeIfTheLoadFails()
     {
         var lease = (await AcquireAsync(Some.LockRequest(1))).Grant!.LeaseId;
-        using var leaving = new CancellationTokenSource();
-        var waiting = Actor.AcquireAsync(Waiting(LockMode.Exclusive) with { Hold = null }, leaving.Token).AsTask();
-        await leaving.CancelAsync();
-        await ((Task)waiting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await AcquireAsync(Waiting(LockMode.Exclusive));
+        Actor.Detach(Some.Request(2));
         await Actor.ReleaseAsync(lease).Soon();
         _store.Throws = new IOException();
 

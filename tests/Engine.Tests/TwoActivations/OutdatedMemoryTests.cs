@@ -131,12 +131,19 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
     }
 
     [Fact]
-    public void Upgrade_OfARevokedReader_IsRejectedOnItsFirstCall()
+    public void Tries_AtACachedLeaseInUse_VerifyItOnlyOnceForEachRecall()
     {
-        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
-        Key.Run(Grain, static rig => rig.Revoke());
+        Hold(Grain, Request(1) with { MayKeep = true, Caller = new object() });
+        for (var request = 2; request < 4; request++)
+        {
+            Grain.Acquire(Request(request));
+            Key.Now = Grain.Deadline;
+            Key.Run(Grain, static rig => rig.Expire()).To(request, AnswerKind.Busy);
+        }
 
-        Assert.Equal(AnswerKind.Rejected, Acquire(Grain, Upgrade(lease) with { Hold = TimeSpan.Zero }).Kind);
+        Grain.Acquire(Request(4)).Only(AnswerKind.Busy);
+
+        Assert.Equal(StoreVerb.None, Grain.Effect.Verb);
     }
 
     [Fact]

@@ -1,5 +1,3 @@
-using LockActors.TestKit;
-
 namespace LockActors.Engine.Tests;
 
 /// <summary>The grain cannot reach the store, while its standby can.</summary>
@@ -126,13 +124,40 @@ public sealed class StoreCutTests : GrainAndStandby
         answers.To(3, AnswerKind.Unavailable);
     }
 
-    [Fact]
-    public void Try_WhoseCallIsRepeatedDuringItsWrite_IsNotRefusedOnItsFirstCall()
+    [Theory]
+    [InlineData(LockMode.Exclusive, false, true)]
+    [InlineData(LockMode.Exclusive, true, false)]
+    [InlineData(LockMode.Shared, true, true)]
+    public void Release_ThatCannotBeWritten_MayBeRepeatedUnlessItHadHolds(LockMode mode, bool hasScope, bool mayRepeat)
     {
-        Grain.Acquire(Request(1));
+        Grain.Release(Hold(Grain, (hasScope ? InScope(1) : Request(1)) with { Mode = mode }));
+        Answer[] answers = [];
+        while (answers is [])
+        {
+            answers = Grain.Failed();
+        }
 
-        Grain.Acquire(Request(1), Some.Lease(2)).Only(AnswerKind.Unavailable);
+        var released = answers.Only(AnswerKind.Released);
+        Assert.Equal((true, mayRepeat), (released.AwaitsStore, released.IsIdempotent));
+    }
 
-        Grain.AnswerFrom(Key.Store).Only(AnswerKind.Granted);
+    [Theory]
+    [InlineData(false, AnswerKind.Granted, AnswerKind.Unavailable)]
+    [InlineData(true, AnswerKind.Busy, AnswerKind.Busy)]
+    public void Try_ThatIsRepeatedDuringItsStoreCall_IsRefusedOnAllCallsOrOnNone(
+        bool isHeld, AnswerKind last, AnswerKind earlier)
+    {
+        if (isHeld)
+        {
+            Hold(Grain, Request(2));
+        }
+
+        for (var calls = 0; calls < 3; calls++)
+        {
+            Assert.Empty(Grain.Acquire(Request(1)));
+        }
+
+        var answers = Grain.AnswerFrom(Key.Store).OrderBy(static answer => answer.Call.Value);
+        Assert.Equal([earlier, earlier, last], answers.Select(static answer => answer.Kind));
     }
 }

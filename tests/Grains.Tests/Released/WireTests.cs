@@ -30,7 +30,7 @@ public sealed class WireTests
           7 Waiter
         LockView: 0 Key, 1 State, 2 Holder, 3 WaiterCount, 4 Waiters, 5 HeldOutsideFor,
           6 Member, 7 LongestWait, 8 Holders, 9 HolderCount, 10 IsHeldElsewhere, 11 WaitingOnSilos, 12 Backlogs
-        ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft, 3 StaysHeldFor, 4 IsRepeated, 5 AwaitsStore
+        ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft, 3 StaysHeldFor, 4 IsRepeated, 5 AwaitsStore, 6 IsIdempotent
         RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context, 4 ValidFor, 5 IsForStandby
         RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered, 7 Silo, 8 Details,
           9 Token

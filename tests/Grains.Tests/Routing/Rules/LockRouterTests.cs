@@ -268,10 +268,13 @@ public sealed class LockRouterTests
         await (showsOutage ? _rig.UntilSurveyingAsync() : _rig.AssertNoSurveyAsync());
     }
 
-    [Fact]
-    public async Task Release_AtASiloThatIsFoundCutOff_IsRepeatedOnceAtItsStandby()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Release_AtASiloThatIsFoundCutOff_IsRepeatedOnceAtItsStandby(bool namesHold)
     {
-        await AnswerAsync(_rig.CallAsync(), await _rig.NextSentAsync(), Unwritten);
+        var unwritten = Unwritten with { IsIdempotent = !namesHold };
+        await AnswerAsync(_rig.CallAsync(mayRunTwice: namesHold), await _rig.NextSentAsync(), unwritten);
         await _rig.AnswerSurveyAsync(Healthy);
 
         await _rig.AnswerSurveyAsync(OneCutOff);
