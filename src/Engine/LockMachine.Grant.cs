@@ -293,7 +293,8 @@ public sealed partial class LockMachine
         }
         else
         {
-            RequeueOrDismiss(granting, AnswerKind.Busy);
+            granting.HasQueued |= !granting.NoWait;
+            ReturnToQueue(granting);
         }
     }
 

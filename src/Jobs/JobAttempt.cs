@@ -56,7 +56,7 @@ internal sealed class JobAttempt(
             var open = await MarkAsync(occurrence.OpenKey).ConfigureAwait(false);
             try
             {
-                var result = await DecideAsync(open).ConfigureAwait(false);
+                var result = await DecideAsync(turn, open).ConfigureAwait(false);
                 if (result.Outcome is JobOutcome.Elsewhere or JobOutcome.Missed)
                 {
                     await GiveBackAsync(open).ConfigureAwait(false);
@@ -113,8 +113,9 @@ internal sealed class JobAttempt(
             RetryAsync(() => Locks.TryHoldAsync(occurrence.TurnKey, occurrence, _scope, waits, stopping));
     }
 
+    /// <param name="turn">The turn lock.</param>
     /// <param name="open">The open marker; null if another instance has set it.</param>
-    private async Task<JobResult> DecideAsync(ILockHandle? open)
+    private async Task<JobResult> DecideAsync(ILockHandle turn, ILockHandle? open)
     {
         // After a long run, only the done marker is left.
         var isResumed = open is null;
@@ -147,7 +148,7 @@ internal sealed class JobAttempt(
                 return Overtaken;
             }
 
-            return await TryRunAsync(open, claim).ConfigureAwait(false);
+            return await TryRunAsync(turn, open, claim).ConfigureAwait(false);
         }
         finally
         {
@@ -156,7 +157,7 @@ internal sealed class JobAttempt(
         }
     }
 
-    private async Task<JobResult> TryRunAsync(ILockHandle? open, ILockHandle? claim)
+    private async Task<JobResult> TryRunAsync(ILockHandle turn, ILockHandle? open, ILockHandle? claim)
     {
         // The crashed instance's lease on the job's lock may not have expired yet.
         var handle = await RetryAsync(() => Locks.TryHoldAsync(
@@ -164,9 +165,9 @@ internal sealed class JobAttempt(
         try
         {
             stopping.ThrowIfCancellationRequested();
-            if (claim is null && await IsDoneAsync().ConfigureAwait(false))
+            if ((claim is null || !turn.IsHeld) && await IsDoneAsync().ConfigureAwait(false))
             {
-                // The other instance had only lost its turn lock, and has finished in the meantime.
+                // One of two instances had only lost its turn lock, and the other has finished in the meantime.
                 return new(JobOutcome.Elsewhere);
             }
 

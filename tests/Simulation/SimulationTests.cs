@@ -74,6 +74,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [Theory]
     [InlineData("1-15")]
     [InlineData("16-30")]
+    [InlineData("103")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Job_UnderFaults_RunsEachOccurrenceOnceOrReportsIt(string usual) =>
         output.WriteLine(await RunAsync(Seeds.AskedForOr(usual), "jobs"));

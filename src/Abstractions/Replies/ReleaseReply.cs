@@ -8,6 +8,7 @@ public readonly record struct ReleaseReply(
     ReleaseOutcome Outcome, EndReason Reason = EndReason.None, int HoldsLeft = 0)
 {
     private readonly UncomparedFlag _repeated;
+    private readonly UncomparedFlag _idempotent;
 
     /// <summary>For how long a released read lock or permit still counts as held; normally zero. A service that has
     /// restarted does not know all holders of a shared lease, so it waits until their leases have expired.</summary>
@@ -19,7 +20,11 @@ public readonly record struct ReleaseReply(
 
     /// <summary>Whether a release that <see cref="AwaitsStore"/> may be repeated at another activation without its
     /// request id, because its holder had no re-entrant holds.</summary>
-    internal bool IsIdempotent { get; init; }
+    internal bool IsIdempotent
+    {
+        get => _idempotent.IsSet;
+        init => _idempotent = new(value);
+    }
 
     /// <summary>Whether the hold had been released before this call. The reply still equals the original one, as
     /// callers that retry expect.</summary>

@@ -255,7 +255,9 @@ public class AcquireTests
         var call = rig.LastCall;
         rig.Placed();
 
-        Assert.Equal(call, rig.Placed().To(2, AnswerKind.Granted).Call.Value);
+        Assert.Equal(
+            [(call, AnswerKind.Granted), (call - 1, AnswerKind.Unavailable)],
+            rig.Placed().Select(static answer => (answer.Call.Value, answer.Kind)));
     }
 
     [Fact]

@@ -54,6 +54,24 @@ public sealed class AbandonedWriteTests
         Assert.True(_rig.Machine.IsIdle(_rig.Moment, TimeSpan.Zero));
     }
 
+    [Fact]
+    public void Try_WhoseWriteIsOvertakenByRepeatedRemovals_IsGrantedAfterThem()
+    {
+        for (var request = 2; request < 4; request++)
+        {
+            RunUntil(request / 10.0);
+            _rig.Acquire(request);
+            _rig.Failed();
+        }
+
+        _rig.Freeze(0.5);
+        _rig.Acquire(4);
+        _rig.Advance(2);
+        _key.Now = _rig.Now;
+
+        _key.Run(_rig, static _ => []).Only(AnswerKind.Granted);
+    }
+
     private void RunUntil(double seconds)
     {
         var target = _failedAt + TimeSpan.FromSeconds(seconds);

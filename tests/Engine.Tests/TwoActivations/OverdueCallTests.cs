@@ -66,7 +66,7 @@ public sealed class OverdueCallTests : GrainAndStandby
         var request = InScope(1) with { IsProxied = true };
         Grain.Acquire(Overdue(request));
         Grain.Acquire(request with { IsProxied = false, AlwaysConfirms = false });
-        var grant = Key.Run(Grain, static _ => []).Only(AnswerKind.Granted);
+        var grant = Assert.Single(Key.Run(Grain, static _ => []), static answer => answer.Kind == AnswerKind.Granted);
 
         Renew(Grain, grant.Lease);
         PassConfirmWindow(Grain);
