@@ -9,7 +9,9 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
     /// <summary>How long a caller without a timeout of its own waits for that silo.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private Task<ReleaseResult>? _firstAttempt;
+    /// <summary>The result of the attempts that were repeated elsewhere: that of one that released, if any did.
+    /// </summary>
+    private Task<ReleaseResult>? _earlierAttempts;
 
     /// <summary>The age of the failover when the call was sent; null if no silo was silent.</summary>
     private TimeSpan? _silence;
@@ -17,7 +19,8 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
     public LockCall<ILockGrain, OrleansRelease, ReleaseResult> Call =>
         new(static (grain, it) => it.SendAsync(grain), this)
         {
-            OnRetriedElsewhere = static (it, late) => it._firstAttempt ??= late,
+            OnRetriedElsewhere = static (it, late) => it._earlierAttempts =
+                it._earlierAttempts is { } earlier ? PreferReleasedAsync(earlier, late).Observed() : late,
             OnDetour = static (it, detour) =>
                 it._silence = detour.Cluster is { UsesStandbys: true, Silent: not [] } ? detour.Age : null,
         };
@@ -26,7 +29,7 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
     public ReleaseReply ReplyOf(ReleaseResult? result)
     {
         var reply = result is null ? new(ReleaseOutcome.Unavailable) : Read(result);
-        return reply.IsLeaseUnknown && _firstAttempt is { } first ? WithEarlierAttempt(reply, first) : reply;
+        return reply.IsLeaseUnknown && _earlierAttempts is { } earlier ? WithEarlierAttempt(reply, earlier) : reply;
     }
 
     /// <summary>Waits for the silent silo after a reply that has found no lease. The call may itself be a retry, such
@@ -39,6 +42,15 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
             ? WithEarlierAttempt(reply, SendAsync(grain).AsTask())
                 .SettleAsync(Patience - silence, time, cancellationToken)
             : reply.SettleAsync(Patience, time, cancellationToken);
+
+    private static async Task<ReleaseResult> PreferReleasedAsync(Task<ReleaseResult> one, Task<ReleaseResult> other)
+    {
+        var first = await Task.WhenAny(one, other).ConfigureAwait(false);
+        return first.IsCompletedSuccessfully
+            && await first.ConfigureAwait(false) is { Outcome: ReleaseOutcome.Released } released
+            ? released
+            : await (first == one ? other : one).ConfigureAwait(false);
+    }
 
     private static ReleaseReply WithEarlierAttempt(ReleaseReply reply, Task<ReleaseResult> attempt) =>
         reply with { EarlierAttempt = ReadAsync(attempt).Observed() };

@@ -10,7 +10,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     private static readonly (int Seed, Rule Rule)[] KnownFindings =
     [
         // A release is repeated at another activation, which cannot know that the first attempt has succeeded.
-        (224, Rule.ReleaseSucceeds),
+        (224, Rule.ReleaseSucceeds), (491, Rule.ReleaseSucceeds),
 
         // In a store without holder records, a standby lets a request wait for the permit that the paused grain has
         // written for it.

@@ -29,6 +29,26 @@ public sealed class OrleansReleaseTests
         _grain.ReturnsForAll(_ => new ValueTask<ReleaseResult>(_answer.Task));
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    public async Task Release_ThatEitherOfTwoEarlierAttemptsHasMade_Succeeds(int releasing, bool hasOtherFailed)
+    {
+        TaskCompletionSource<ReleaseResult>[] attempts = [new(), new()];
+        Array.ForEach(attempts, attempt => _release.Call.OnRetriedElsewhere!(_release, attempt.Task.Observed()));
+        if (hasOtherFailed)
+        {
+            attempts[1 - releasing].SetException(new TimeoutException());
+        }
+
+        attempts[releasing].SetResult(Released);
+
+        var settled = await _release.ReplyOf(Unknown).SettleAsync(OrleansRelease.Patience, _clock).Soon();
+        Assert.Equal(ReleaseOutcome.Released, settled.Outcome);
+    }
+
+    [Theory]
     [InlineData(true, ReleaseOutcome.Released)]
     [InlineData(false, ReleaseOutcome.NotHeld)]
     public async Task Release_AtAStandby_WaitsForTheGrainUntilTheSilenceIsFiveSecondsOld(
