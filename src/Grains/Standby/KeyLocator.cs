@@ -24,7 +24,7 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
 
     private async Task ActivateAsync(string key) => await silo.Locks.Of(key).DescribeAsync().ConfigureAwait(false);
 
-    /// <summary>Chooses for each key the responsive silo whose actor has the highest rank.</summary>
+    /// <summary>Chooses for each key the responsive silo whose actor has the highest rank, or else this silo.</summary>
     private async Task<Candidate[]> ChooseSilosAsync(string[] keys)
     {
         var silos = peers.Responsive;
@@ -37,6 +37,7 @@ internal sealed class KeyLocator(LockGrainServices silo, PeerSilos peers, Standb
         [
             .. keys.Select((key, at) => silos.Zip(ranks, (other, ranked) => new Candidate(key, other, ranked[at]))
                 .Where(it => it.Rank > 0 || peers.SharesStoreWith(it.Silo))
+                .DefaultIfEmpty(new(key, peers.Self, Rank: 0))
                 .MaxBy(static it => (it.Rank, StableHash.ComputeHash($"{it.Key} {it.Silo}")))),
         ];
     }

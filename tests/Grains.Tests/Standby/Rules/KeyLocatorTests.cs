@@ -1,3 +1,4 @@
+using LockActors.TestKit;
 using NSubstitute;
 
 namespace LockActors.Grains.Tests;
@@ -38,6 +39,18 @@ public sealed class KeyLocatorTests : IDisposable
 
         Assert.Equal([_rig.Self.Address, _rig.Second.Address], (await Locator.LocateAsync(keys)).Distinct().Order());
         Assert.Empty(_rig.Grain.ReceivedCalls());
+    }
+
+    [Fact]
+    public async Task Locate_AtAFailingSiloThatKnowsNoOtherOnItsStore_ChoosesThisSilo()
+    {
+        _rig.Compare(_rig.First);
+        _rig.Self.ReachesStore = false;
+        await Poll.UntilAsync(
+            async () => (await _rig.Peers.Health.CheckAsync()).CutOff is not [], "the cut", StandbyRig.Patience);
+        _rig.First.Status = SiloStatus.Dead;
+
+        Assert.Equal([_rig.Self.Address], await Locator.LocateAsync(["k"]));
     }
 
     [Fact]
