@@ -182,6 +182,9 @@ public sealed partial class LockMachine
     {
         _presumedExpiries = null;
         _abandoned = null;
+
+        // It may be the lease that was revoked here, under a new id.
+        _deferred.FailRevokes(_decision);
         foreach (var waiter in _queue.Tries)
         {
             // If this lease ends too, the next one may have room again.

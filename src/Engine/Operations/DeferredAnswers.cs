@@ -58,8 +58,7 @@ internal struct DeferredAnswers
         }
     }
 
-    /// <summary>Reports an unknown outcome to the revokes that need the store, because a call to it has failed.
-    /// </summary>
+    /// <summary>Reports an unknown outcome to the revokes that need the store.</summary>
     public void FailRevokes(Decision decision)
     {
         foreach (var entry in _answers.Take(static entry => entry.NeedsStore))

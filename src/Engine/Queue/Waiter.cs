@@ -263,7 +263,8 @@ internal sealed class Waiter
     /// </summary>
     public bool Precludes(LockRequest later) =>
         this is { NoWait: false, IsDisconnected: false, CancelledWhileGranting: false, HasMetOtherLimit: false }
-        && (IsUpgrade || later.Mode == LockMode.Exclusive || later.Mode.OfLock() != Request.Mode.OfLock());
+        && (IsUpgrade || later.Mode == LockMode.Exclusive || later.Mode.OfLock() != Request.Mode.OfLock())
+        && !(later.IsReentrant && Reenters(later.ReentrancyScope));
 
     /// <summary>Its lease id as a holder of a shared lease. An upgradeable reader counts as two permits.</summary>
     public LeaseId IdIn(LeaseId group) => Own.In(group, Request.Mode == LockMode.Upgradeable ? 2 : Request.Permits);

@@ -71,6 +71,15 @@ public sealed class NestedRequestTests : GrainAndStandby
         Grain.Acquire(Request(3, LockMode.Upgradeable)).Only(AnswerKind.Busy);
     }
 
+    [Fact]
+    public void Try_BehindAWaiterOfItsScopeWhileTheLockIsBeingFreed_Reenters()
+    {
+        Grain.Release(Hold(Grain, Request(1)));
+        Grain.Acquire(Waiting(InScope(2)));
+
+        Key.Run(Grain, static rig => rig.Acquire(InScope(3))).To(3, AnswerKind.Granted);
+    }
+
     private static LockRequest Read(int number) => InScope(number) with { Mode = LockMode.Shared };
 
     private static LockRequest Waiting(LockRequest request) => request with { Wait = Minute, Hold = Minute };

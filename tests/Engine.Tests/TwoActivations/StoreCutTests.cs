@@ -45,6 +45,38 @@ public sealed class StoreCutTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, TryAsRival());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Revoke_OfASharedLeaseThatWasClaimedAfterItsLoad_DoesNotReportSuccess(bool recordsHolders)
+    {
+        var (grain, standby) = (Key.Start(recordsHolders), Key.Start(recordsHolders));
+        var grant = Acquire(grain, Request(1, LockMode.Shared));
+        grain.Revoke(grant.Token);
+        grain.AnswerFrom(Key.Store);
+        Renew(standby, grant.Lease);
+
+        Key.Run(grain, static _ => []).Only(AnswerKind.Unavailable);
+
+        Assert.NotEqual(AnswerKind.Unavailable, Key.Ask(grain, rig => rig.Revoke(grant.Token)));
+        Assert.Equal(AnswerKind.Lost, Key.Ask(standby, rig => rig.Renew(grant.Lease)));
+    }
+
+    [Fact]
+    public void Revoke_WhoseLeaseIsLoadedAgainUnderANewId_DoesNotReportSuccess()
+    {
+        var known = Hold(Grain, Request(1, LockMode.Shared));
+        Grain.Renew(known);
+        Grain.Failed();
+        var other = Hold(Standby, Request(2, LockMode.Shared));
+        Grain.Renew(other);
+        Grain.Revoke();
+
+        var answers = Key.Run(Grain, static _ => []).Select(static answer => answer.Kind);
+
+        Assert.Equivalent(new[] { AnswerKind.Renewed, AnswerKind.Unavailable }, answers, strict: true);
+    }
+
     [Fact]
     public void Revoke_OfATokenThatOnlyTheStandbyKnows_IsNotDeniedFromMemory()
     {
