@@ -62,6 +62,11 @@ public readonly record struct LeaseId
     /// <summary>Whether this id names the same shared lease as another, whichever process maintains it.</summary>
     internal bool IsSameGroup(LeaseId group) => IsOfGroup && Halves.GetElement(0) == group.Halves.GetElement(0);
 
+    /// <summary>Another id of the same kind, for a lease that has not been granted under this one.</summary>
+    internal LeaseId Next() => IsOfGroup
+        ? OfProcess((ushort)(Halves.GetElement(1) + 1))
+        : FromHalves(Halves.WithElement(1, Halves.GetElement(1) + 1));
+
     private Vector128<ulong> Halves => Unsafe.BitCast<Guid, Vector128<ulong>>(_bits);
 
     /// <summary>Creates a random lease id with the system's cryptographic generator.</summary>

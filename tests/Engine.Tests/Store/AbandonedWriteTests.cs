@@ -72,6 +72,32 @@ public sealed class AbandonedWriteTests
         _key.Run(_rig, static _ => []).Only(AnswerKind.Granted);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public void Removal_OfAWaitersEarlierWriteThatArrivesAfterItsGrant_LeavesItsLease(LockMode mode)
+    {
+        var key = new Activations();
+        var rig = key.Start(recordsHolders: false);
+        rig.Acquire(1, wait: 60, mode: mode);
+        rig.Load(null);
+        key.Store.Apply(rig.Effect, key.Now);
+        rig.Failed();
+        rig.Renew(9);
+        rig.AnswerFrom(key.Store);
+        rig.Advance(0.05);
+        rig.Failed();
+        rig.Advance(0.1);
+        var removal = rig.Effect;
+        key.Now = rig.Now;
+        key.Run(rig, static _ => []).To(1, AnswerKind.Granted);
+
+        key.Store.Apply(removal, key.Now);
+
+        Assert.Equal(StoreVerb.Remove, removal.Verb);
+        Assert.False(key.Store.LeaseAt(key.Now).IsNone);
+    }
+
     private void RunUntil(double seconds)
     {
         var target = _failedAt + TimeSpan.FromSeconds(seconds);
