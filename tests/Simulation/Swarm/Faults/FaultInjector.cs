@@ -94,7 +94,8 @@ internal sealed class FaultInjector(World world)
                 world.Simulator.After(TimeSpan.FromSeconds(1), PauseNow);
                 break;
             case Switch.SiloPauses:
-                Pause(silo, duration);
+                // The work that another fault has just started would otherwise run in a paused process.
+                world.Simulator.After(TimeSpan.Zero, () => Pause(silo, duration));
                 break;
             case Switch.SiloKills:
                 Record(kind, Cluster.DetectionTime, silo.Node);

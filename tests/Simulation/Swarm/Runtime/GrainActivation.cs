@@ -180,7 +180,8 @@ internal sealed class GrainActivation : IGrainContext
 
     private async Task<bool> TryMigrateAsync()
     {
-        if (_migratesTo is null)
+        // Orleans fails a call to a dead silo at once.
+        if (_migratesTo is null || World.Cluster.Find(_migratesTo).Status == SiloStatus.Dead)
         {
             return false;
         }
