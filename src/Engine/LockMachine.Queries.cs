@@ -16,8 +16,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a change is in flight, or the store has yet to learn that a lease or holder has ended. An
     /// earlier lease no longer counts once the store has another one.</summary>
-    public bool OwesStore => _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load)
-        || (_lease.IsHeld ? HasUnwrittenHolders : _staleLeases.Count > 0);
+    public bool OwesStore => _store.Purpose is not (StoreCallPurpose.None or StoreCallPurpose.Load) || HasUnwrittenEnd;
 
     /// <summary>Whether a request waits for the lock, and a third-party client or another process held it at the last
     /// check.</summary>
@@ -39,8 +38,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether the store may still have a lease or a holder that has ended here, which only this machine would
     /// remove.</summary>
-    internal bool HasPendingRemoval =>
-        (_lease.IsHeld ? HasUnwrittenHolders : _staleLeases.Count > 0) || AbandonedWritesDue < Never;
+    internal bool HasPendingRemoval => HasUnwrittenEnd || AbandonedWritesDue < Never;
 
     /// <summary>Whether the write in flight grants a lock or a hold, confirms one, or claims a loaded lease. Any other
     /// only keeps what this machine has written before.</summary>
@@ -134,6 +132,9 @@ public sealed partial class LockMachine
 
     /// <inheritdoc cref="WaiterQueue.FirstThatWaits"/>
     internal Waiter? FirstWaiter => _queue.FirstThatWaits;
+
+    /// <summary>Whether the store has yet to learn that a lease or a holder has ended.</summary>
+    private bool HasUnwrittenEnd => _lease.IsHeld ? HasUnwrittenHolders : _staleLeases.Count > 0;
 
     private bool IsLeaseCached => _caching?.IsCached == true;
 

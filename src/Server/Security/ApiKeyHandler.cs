@@ -240,8 +240,8 @@ internal sealed class ApiKeyHandler(
         && !SendsToken()
         && LoginPage.IsFor(Request);
 
-    /// <summary>Any other Authorization header is meant for a gateway, such as the password that a browser repeats in
-    /// every request.</summary>
+    /// <summary>Whether the request has a bearer token. Any other Authorization header is meant for the application's
+    /// own login or for a gateway, such as the password that a browser repeats in every request.</summary>
     private bool SendsToken() => Request.Headers.Authorization.Any(
         static header => header?.StartsWith(Mark.TrimEnd(), StringComparison.OrdinalIgnoreCase) == true);
 }
