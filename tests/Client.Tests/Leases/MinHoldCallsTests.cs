@@ -20,6 +20,23 @@ public sealed class MinHoldCallsTests : HandleTestBase
         Assert.Equal(0, Clock.ArmedTimers);
     }
 
+    [Theory]
+    [InlineData(60, 1)]
+    [InlineData(50, 2)]
+    public void Reader_WhoseGrantIsShorterThanMinHold_RenewsAtMostTwice(int renewedFor, int renewals)
+    {
+        Service.OnAcquire = (request, _) =>
+        {
+            var reply = Service.Granted(request);
+            return new(reply with { Grant = reply.Grant! with { ValidFor = TimeSpan.FromSeconds(45) } });
+        };
+        Service.OnRenew = _ => new(Service.Renewed(TimeSpan.FromSeconds(renewedFor)));
+
+        Take(Minute with { Mode = LockMode.Shared });
+
+        Assert.Equal(renewals, Service.Renewals.Count);
+    }
+
     [Fact]
     public async Task Release_InAScope_ExtendsAndAnnouncesTogetherAndWaitsForBoth()
     {

@@ -108,6 +108,20 @@ public sealed class MinHoldTests : LocalTestBase
         Assert.False(outer.IsHeld || middle.IsHeld || inner.IsHeld);
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared, 0)]
+    [InlineData(LockMode.Semaphore, 2)]
+    public async Task Holder_ThatJoinsAnOlderLease_KeepsTheLockForItsOwnMinHold(LockMode mode, int limit)
+    {
+        var shared = Minute with { Mode = mode, Limit = limit };
+        await (await First.AcquireAsync(Key, shared)).DisposeAsync();
+        Clock.Advance(5);
+
+        await (await First.AcquireAsync(Key, shared)).DisposeAsync();
+
+        await IsFreeAfterAMinuteAsync();
+    }
+
     [Fact]
     public async Task Set_ThatIsNotComplete_HoldsNothing()
     {

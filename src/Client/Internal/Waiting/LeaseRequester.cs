@@ -38,7 +38,8 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                 try
                 {
                     var ended = either?.Token ?? runtime.Closing;
-                    var mayLackMinHold = request.IsReentrant && options.MinHold > TimeSpan.Zero;
+                    var mayLackMinHold = options.MinHold > TimeSpan.Zero
+                        && (request.IsReentrant || request.Mode != LockMode.Exclusive);
                     var askedAt = mayLackMinHold ? runtime.Time.Monotonic() : default;
                     reply = await DeadlockDetector
                         .AcquireAsync(runtime, call.Key, request, call.Options, call.Flow, ended).ConfigureAwait(false);
@@ -48,10 +49,12 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                         reply = await ConfirmationOf(hold).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
                     }
 
-                    if (mayLackMinHold && reply.IsGranted && !Covers(reply.Grant, options.MinHold, askedAt))
+                    // A holder that joins a lease may get less time than it has asked for. So may its first renewal,
+                    // from a shorter extension that was in flight.
+                    var renewals = mayLackMinHold ? 2 : 0;
+                    while (renewals-- > 0 && reply.IsGranted && !Covers(reply.Grant, options.MinHold, askedAt))
                     {
-                        // A re-entry gets the TTL of its scope's first hold, so a renewal must cover its MinHold.
-                        var hold = new LeaseHold(reply.Grant, request.Id, call.Options.Context);
+                        var hold = new LeaseHold(reply.Grant, HoldOf(request), call.Options.Context);
                         var ttl = options.MinHold > reply.Grant.Ttl ? options.MinHold : reply.Grant.Ttl;
                         reply = await ConfirmationOf(hold, ttl).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
                     }
