@@ -65,17 +65,28 @@ public sealed class ConfirmationTests : HandleTestBase
 
     /// <summary>A grant that has ended does not show that the lock is taken.</summary>
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task TryAcquire_WhoseGrantEndsBeforeItsConfirmation_AsksOnceMore(bool endsAgain)
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task TryAcquire_WhoseGrantEndsBeforeItsConfirmation_AsksOnceMore(int waitSeconds)
     {
-        Service.OnAcquire =
-            (request, _) => new(Service.Granted(request, confirmed: Service.Acquires.Count > (endsAgain ? 2 : 1)));
-        Service.OnConfirm = static () => new(new RenewReply(RenewOutcome.Lost));
+        var acquire = Client.TryAcquireAsync(Some.Key, new() { Wait = TimeSpan.FromSeconds(waitSeconds) }).AsTask();
+        Clock.Advance(waitSeconds);
 
-        var handle = await Client.TryAcquireAsync(Some.Key).AsTask().Soon();
+        _answer.SetResult(new(RenewOutcome.Lost));
 
-        Assert.Equal((2, endsAgain), (Service.Acquires.Count, handle is null));
+        Assert.NotNull(await acquire.Soon());
+        Assert.Equal(2, Service.Acquires.Count);
+    }
+
+    [Fact]
+    public async Task TryAcquire_WhoseSecondGrantEndsToo_IsUnavailable()
+    {
+        Service.OnAcquire = (request, _) => new(Service.Granted(request, confirmed: false));
+        _answer.SetResult(new(RenewOutcome.Lost));
+
+        await Assert.ThrowsAsync<LockUnavailableException>(() => Client.TryAcquireAsync(Some.Key).AsTask().Soon());
+
+        Assert.Equal(2, Service.Acquires.Count);
     }
 
     [Fact]

@@ -92,10 +92,12 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                         throw new LockRejectedException(call.Key, options.Explain(call.Key, reply.Violation!));
                     case LockOutcome.Ended when wait > TimeSpan.Zero:
                         break;
-                    case LockOutcome.Ended when request.Wait <= TimeSpan.Zero && !hasRepeatedTry:
+                    case LockOutcome.Ended when !hasRepeatedTry:
                         // Its grant has ended before it was confirmed, which does not mean that the lock is taken.
                         hasRepeatedTry = true;
                         break;
+                    case LockOutcome.Ended:
+                        throw new LockUnavailableException(call.Key, "its grant ended twice before it was confirmed");
                     case LockOutcome.TimedOut when request.Wait > TimeSpan.Zero && call.Options.EndsWithATry:
                         wait = TimeSpan.Zero;
                         break;
