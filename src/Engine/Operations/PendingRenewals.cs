@@ -12,8 +12,21 @@ internal struct PendingRenewals
     public readonly ReadOnlySpan<RenewalRequest> Asked => _calls.Asked;
 
     /// <summary>Whether any of those calls waits for a grant or confirms one.</summary>
-    public readonly bool AskForGrant =>
-        Array.Exists(Asked.ToArray(), static call => !call.Request.IsNone || call.Confirmation is not null);
+    public readonly bool AskForGrant
+    {
+        get
+        {
+            foreach (ref readonly var call in Asked)
+            {
+                if (!call.Request.IsNone || call.Confirmation is not null)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
 
     /// <summary>Whether the last extension serves only <see cref="RewriteLease"/>, and no call of a holder.</summary>
     public readonly bool AskOnlyForRewrite =>

@@ -27,6 +27,10 @@ public readonly partial record struct StoreEffect
     /// <summary>Whether an extension must not restore a lease that the store has lost. A store may ignore it.</summary>
     internal bool MustExist { get; init; }
 
+    /// <summary>Whether an extension admits or confirms a holder or a hold, and does not only renew. A store that may
+    /// have failed over must find that out before it replies.</summary>
+    internal bool ServesGrant { get; init; }
+
     /// <summary>The most time that the old lease may have left. If it has more, another activation has extended it, and
     /// the store must refuse to replace, remove or rename it.</summary>
     public TimeSpan OldLeftAtMost { get; init; }

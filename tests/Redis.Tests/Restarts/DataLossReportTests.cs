@@ -51,6 +51,23 @@ public sealed class DataLossReportTests
         static LockRequest Reader(TimeSpan wait) => LockRequests.New(wait: wait) with { Mode = LockMode.Shared };
     }
 
+    /// <summary>The new master still has the lease, but may lack the write with which a standby has ended it.</summary>
+    [RedisFact]
+    public async Task ReadLease_ThatAnUnprobedServerExtends_AdmitsNoReaderIfItIsANewMaster()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var store = await WatchAsync(rig, rig.Server.EndPoint);
+        var service = rig.Service(store);
+        var reader = LockRequests.New() with { Mode = LockMode.Shared, Ttl = TimeSpan.FromMinutes(1) };
+        await service.AcquireAsync("k", reader);
+        await rig.Server.AskAsync("DEL {lock:}:server");
+        ((RedisLeaseStore)store).Grace!.Monitor.Periods.Of("lock:k").Invalidate();
+
+        var reply = await service.AcquireAsync("k", reader with { Id = RequestId.New(), Ttl = 5 * reader.Ttl });
+
+        Assert.Equal(LockOutcome.Unavailable, reply.Outcome);
+    }
+
     [RedisFact]
     public async Task Extension_ThatIsAnnounced_StopsTheGrantsOfAllProcesses()
     {

@@ -29,6 +29,8 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
 
     public int Losses { get; private set; }
 
+    public int Failovers { get; private set; }
+
     public int ProlongedLosses { get; private set; }
 
     /// <summary>Null until the first probe after a loss.</summary>
@@ -86,6 +88,7 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
     public void FailOver()
     {
         var replica = _replica.ToList();
+        Failovers++;
         RestartEmpty();
         foreach (var (key, leases) in replica)
         {

@@ -5,7 +5,8 @@ using LockActors.Redis;
 namespace LockActors.Simulation.Stores;
 
 /// <summary>A connection to the <see cref="ModelRedis"/>, with the real <see cref="GracePeriod"/>. It notices a
-/// data loss as it would a flush: at a poll, or when it writes a new lease.</summary>
+/// data loss as it would a flush: at a poll, or when it writes a new lease. A failover also changes the connection.
+/// </summary>
 internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGracePeriod
 {
     public static readonly TimeSpan GracePeriodLength = TimeSpan.FromSeconds(3);
@@ -16,6 +17,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     private readonly IStoreLink _link;
     private readonly GracePeriod _grace;
     private readonly GracePeriodExtender _extender = new(GracePeriodLength);
+
+    private int _probedFailovers;
 
     public RedisConnection(ModelRedis redis, IStoreLink link, TimeSpan firstPoll)
     {
@@ -61,7 +64,8 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             return _redis.Apply(_link.Node, key, effect, reclaims);
         });
         var isRefusedEarly = reply.Outcome == StoreOutcome.Refused && effect.Ttl > TimeSpan.Zero && !reclaims;
-        if ((wasMissing || isRefusedEarly) && !await ProbeAsync())
+        var mayGrantAtNewMaster = effect.ServesGrant && _probedFailovers != _redis.Failovers;
+        if ((wasMissing || isRefusedEarly || mayGrantAtNewMaster) && !await ProbeAsync())
         {
             return StoreReply.Failed;
         }
@@ -114,6 +118,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
         var limit = new[] { _extender.Limit, _grace.AnnouncedLength }.Max();
         var certainFor = _grace.Loss?.CertainFor ?? default;
         var mayWriteMarker = _grace.MayWriteMarker;
+        var failovers = _redis.Failovers;
         var (lacksMarker, report) = await _link.CallAsync<(bool, RestartProbeResult?)>(
             () => _redis.Marker is null && !mayWriteMarker ? (true, null) : (false, _redis.Probe(limit, certainFor)));
         if (lacksMarker)
@@ -127,6 +132,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             return false;
         }
 
+        _probedFailovers = failovers;
         if (_grace.DetectLoss(report, _grace.Generation) is { } loss)
         {
             _redis.Note($"{_link.Node} notices the data loss");

@@ -42,6 +42,9 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     public bool IsInGracePeriod(RedisKey key) =>
         monitor.Periods.Of(key) is { IsOver: false } grace && grace.Left() > TimeSpan.Zero;
 
+    /// <summary>Whether the server of a key has been probed since it may last have changed.</summary>
+    public bool IsServerKnown(RedisKey key) => monitor.Periods.Of(key) is { IsOver: true } or { IsKnown: true };
+
     /// <summary>Probes the key's server now, instead of at the next poll.</summary>
     public Task ProbeAsync(RedisKey key, TimeSpan timeout) =>
         monitor.ProbeAsync(monitor.Periods.Of(key)).WaitAsync(timeout, time);
