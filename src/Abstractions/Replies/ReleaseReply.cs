@@ -9,14 +9,26 @@ public readonly record struct ReleaseReply(
 {
     private readonly UncomparedFlag _repeated;
     private readonly UncomparedFlag _idempotent;
+    private readonly UncomparedFlag _awaitsStoreAtServer;
 
     /// <summary>For how long a released read lock or permit still counts as held; normally zero. A service that has
     /// restarted does not know all holders of a shared lease, so it waits until their leases have expired.</summary>
     public TimeSpan StaysHeldFor { get; init; }
 
-    /// <summary>Whether the released lease is still in the lease store, because the store is unreachable. Transports do
-    /// not carry this: a server keeps retrying after its client has exited.</summary>
+    /// <summary>Whether the released lease is still in the lease store, because this process cannot reach it.
+    /// </summary>
     internal bool AwaitsStore { get; init; }
+
+    /// <summary>Whether the released lease is still in the lease store, because the silo or server cannot reach it.
+    /// That process keeps retrying, even after its client has exited.</summary>
+    internal bool AwaitsStoreAtServer
+    {
+        get => _awaitsStoreAtServer.IsSet;
+        init => _awaitsStoreAtServer = new(value);
+    }
+
+    /// <summary>Whether the store has yet to get the release, whichever process retries it.</summary>
+    internal bool IsUnstored => AwaitsStore || AwaitsStoreAtServer;
 
     /// <summary>Whether a release that <see cref="AwaitsStore"/> may be repeated at another activation without its
     /// request id, because its holder had no re-entrant holds.</summary>

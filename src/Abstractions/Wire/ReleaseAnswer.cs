@@ -19,6 +19,10 @@ public sealed record ReleaseAnswer
     /// <summary>True if the hold had been released before this request. Omitted otherwise.</summary>
     public bool? Repeated { get; init; }
 
+    /// <summary>True if the lease store has yet to get the release, which the server keeps retrying. Omitted otherwise.
+    /// </summary>
+    public bool? AwaitsStore { get; init; }
+
     /// <summary>How the lease ended, when not held and known.</summary>
     public string? Reason { get; init; }
 
@@ -31,6 +35,7 @@ public sealed record ReleaseAnswer
             Status = WireStatus.Released,
             HoldsLeft = reply.HoldsLeft,
             Repeated = reply.IsRepeated ? true : null,
+            AwaitsStore = reply.IsUnstored ? true : null,
             StaysHeldForMs = reply.StaysHeldFor > TimeSpan.Zero ? WireDurations.Floor(reply.StaysHeldFor) : null,
         },
         ReleaseOutcome.NotHeld => new() { Status = WireStatus.NotHeld, Reason = WireEnumNames.Of(reply.Reason) },
@@ -43,6 +48,7 @@ public sealed record ReleaseAnswer
     {
         WireStatus.Released => new(ReleaseOutcome.Released, HoldsLeft: HoldsLeft ?? 0)
         {
+            AwaitsStoreAtServer = AwaitsStore is true,
             IsRepeated = Repeated is true,
             StaysHeldFor = WireDurations.Read(StaysHeldForMs ?? 0),
         },

@@ -60,6 +60,7 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
 
     private static ReleaseReply Read(ReleaseResult result) => new(result.Outcome, result.Reason, result.HoldsLeft)
     {
+        AwaitsStoreAtServer = result.AwaitsStore,
         IsRepeated = result.IsRepeated,
         StaysHeldFor = result.StaysHeldFor,
     };

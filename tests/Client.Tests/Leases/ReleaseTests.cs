@@ -8,6 +8,7 @@ namespace LockActors.Client.Tests;
 public class ReleaseTests : HandleTestBase
 {
     private static readonly ReleaseReply Unavailable = new(ReleaseOutcome.Unavailable);
+    private static readonly ReleaseReply UnstoredAtServer = new(ReleaseOutcome.Released) { AwaitsStoreAtServer = true };
 
     [Fact]
     public async Task Release_SendsOnceAndStopsRenewing()
@@ -76,12 +77,67 @@ public class ReleaseTests : HandleTestBase
 
         if (isAnswered)
         {
-            first.SetResult(new(ReleaseOutcome.Released));
+            Inline.Run(() => first.SetResult(new(ReleaseOutcome.Released)));
         }
 
         Clock.Advance(0.1);
 
         Assert.Equal(isAnswered, await release.Soon());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Release_WhoseLastAttemptFindsNoLease_WaitsForEveryOtherAttempt(bool wasRerouted)
+    {
+        var second = new TaskCompletionSource<ReleaseReply>();
+        var notHeld = new ReleaseReply(ReleaseOutcome.NotHeld);
+        Service.OnRelease = () => Service.Releases.Count switch
+        {
+            1 => new(Unavailable),
+            2 => wasRerouted ? new(notHeld with { EarlierAttempt = second.Task }) : new(second.Task),
+            _ => new(notHeld),
+        };
+        var release = Take().ReleaseAsync().AsTask();
+        Clock.Advance(4);
+        Assert.False(release.IsCompleted);
+
+        second.SetResult(new(ReleaseOutcome.Released));
+
+        Assert.True(await release.Soon());
+    }
+
+    [Fact]
+    public async Task Release_ThatAServerHasYetToStore_IsLeftToThatServer()
+    {
+        Service.OnRelease = static () => new(UnstoredAtServer);
+
+        Assert.True(await Take().ReleaseAsync());
+
+        Clock.Advance(60);
+        Assert.Single(Service.Releases);
+    }
+
+    /// <summary>Until then, another process can resume the lock at a silo that reaches the store.</summary>
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Release_OfASavedLock_SucceedsOnlyOnceTheStoreHasIt(bool isAtServer, bool isStoredInTime)
+    {
+        var handle = Take();
+        await handle.SaveAsync();
+        var reply = isAtServer ? UnstoredAtServer : new(ReleaseOutcome.Released) { AwaitsStore = true };
+        Service.OnRelease = () => new(reply);
+        var release = handle.ReleaseAsync().AsTask();
+        Clock.Advance(1);
+        Assert.False(release.IsCompleted);
+
+        reply = isStoredInTime ? new(ReleaseOutcome.Released) { IsRepeated = true } : reply;
+        Clock.Advance(4);
+
+        Assert.Equal(isStoredInTime, await release.Soon());
     }
 
     /// <summary>The pause before a retry has jitter: it is 25 to 50 ms, and then 50 to 100 ms.</summary>

@@ -5,12 +5,6 @@ namespace LockActors.Client;
 /// <summary>Releases a lease to the service, retrying until it gets a reply or times out.</summary>
 internal static class LeaseRelease
 {
-    /// <summary>An open attempt is repeated after this part (1/10) of the cleanup timeout.</summary>
-    private const int HedgePart = 10;
-
-    /// <summary>The backoff grows to this part (1/15) of the TTL, but to at least a second.</summary>
-    private const int LongestPausePart = 15;
-
     /// <param name="needsResult">Whether to wait for an earlier attempt if a later one finds no lease.</param>
     /// <returns>Whether the lock was still held. An exception from the service counts as no reply.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -40,16 +34,19 @@ internal static class LeaseRelease
             runtime.Log.ReleaseThrew(error, hold.Key);
         }
 
-        var wasHeld = ReadReply(runtime, hold, reply);
-        if (!IsFinal(reply) && !runtime.Shutdown.TryAbandonRelease(hold.Grant))
+        bool wasHeld;
+        if (!IsFinal(hold, reply) && !runtime.Shutdown.TryAbandonRelease(hold.Grant))
         {
-            wasHeld |= await RetryAsync(runtime, hold, late, begun, needsResult).ConfigureAwait(false);
+            wasHeld = await new ReleaseRetries(runtime, hold, begun)
+                .RunAsync(late ?? Task.FromResult(reply), needsResult).ConfigureAwait(false);
         }
-
-        if (needsResult && !wasHeld)
+        else
         {
-            reply = late is { IsCompletedSuccessfully: true } ? await late.ConfigureAwait(false) : reply;
-            reply = await reply.SettleAsync(TimeLeft(runtime, begun), runtime.Time).ConfigureAwait(false);
+            if (needsResult && reply.EarlierAttempt is not null)
+            {
+                reply = await reply.SettleAsync(TimeLeft(runtime, begun), runtime.Time).ConfigureAwait(false);
+            }
+
             wasHeld = ReadReply(runtime, hold, reply);
         }
 
@@ -70,7 +67,7 @@ internal static class LeaseRelease
     }
 
     /// <summary>Returns whether the lock was still held, and logs a release that has not freed it.</summary>
-    private static bool ReadReply(ClientRuntime runtime, in LeaseHold hold, in ReleaseReply reply)
+    public static bool ReadReply(ClientRuntime runtime, in LeaseHold hold, in ReleaseReply reply)
     {
         if (reply.StaysHeldFor > TimeSpan.Zero)
         {
@@ -80,61 +77,12 @@ internal static class LeaseRelease
         return reply.Outcome == ReleaseOutcome.Released;
     }
 
-    private static TimeSpan TimeLeft(ClientRuntime runtime, TimeSpan begun) =>
+    /// <summary>Whether a release needs no further attempt. That of a saved lock must have reached the store, where
+    /// another activation would otherwise find the lease for a resume.</summary>
+    public static bool IsFinal(in LeaseHold hold, in ReleaseReply reply) =>
+        reply.Outcome != ReleaseOutcome.Unavailable && !(hold.IsSaved ? reply.IsUnstored : reply.AwaitsStore);
+
+    /// <summary>What is left of the cleanup timeout.</summary>
+    public static TimeSpan TimeLeft(ClientRuntime runtime, TimeSpan begun) =>
         new(Math.Max(0, (begun + runtime.BestEffortRetry.Timeout - runtime.Time.Monotonic()).Ticks));
-
-    private static bool IsFinal(in ReleaseReply reply) =>
-        reply is { Outcome: not ReleaseOutcome.Unavailable, AwaitsStore: false };
-
-    /// <param name="late">The first attempt, if it has thrown or is still open.</param>
-    private static async ValueTask<bool> RetryAsync(
-        ClientRuntime runtime, LeaseHold hold, Task<ReleaseReply>? late, TimeSpan begun, bool needsResult)
-    {
-        var (wasHeld, isGivenUp, isLeaseUnknown) = (false, false, false);
-        var timeout = runtime.BestEffortRetry.Timeout;
-        var retries = new RetryLoop(runtime.Time, () => IsFinalAsync(hold.ReleaseAsync(runtime.Service)), OnError)
-        {
-            HedgeAfter = timeout / HedgePart,
-            LongestPause = TimeSpan.FromSeconds(Math.Max(1, hold.Grant.Ttl.TotalSeconds / LongestPausePart)),
-        };
-        retries.Adopt(late is null ? Task.FromResult(false) : IsFinalAsync(new(late)));
-        isGivenUp = !await retries.RunAsync(begun + timeout).ConfigureAwait(false);
-        if (isGivenUp)
-        {
-            runtime.Log.ReleaseGivenUp(hold.Key, hold.Grant.Ttl);
-            runtime.UnansweredReleases.Add(hold.Key, retries, begun + hold.Grant.Ttl);
-        }
-        else if (needsResult && isLeaseUnknown && !wasHeld && late is Task first)
-        {
-            // The first attempt may have released the lease at another activation.
-            await first.WaitAsync(TimeLeft(runtime, begun), runtime.Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        return wasHeld;
-
-        async Task<bool> IsFinalAsync(ValueTask<ReleaseReply> attempt)
-        {
-            var reply = await attempt.ConfigureAwait(false);
-            if (ReadReply(runtime, hold, reply))
-            {
-                wasHeld = true;
-            }
-            else if (reply.IsLeaseUnknown)
-            {
-                isLeaseUnknown = true;
-            }
-
-            return IsFinal(reply) || runtime.Shutdown.TryAbandonRelease(hold.Grant);
-        }
-
-        // One warning stands for all attempts in the background.
-        void OnError(Exception error)
-        {
-            if (!isGivenUp)
-            {
-                runtime.Log.ReleaseThrew(error, hold.Key);
-            }
-        }
-    }
 }
