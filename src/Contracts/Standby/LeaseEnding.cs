@@ -21,6 +21,10 @@ internal sealed record LeaseEnding([property: Id(0)] string Key)
     [Id(5)]
     public string? Reason { get; init; }
 
+    public LeaseId Lease => LockActors.LeaseId.FromBits(LeaseId);
+
+    public RequestId? Hold => RequestId is { } id ? new RequestId(id) : null;
+
     /// <summary>Whether sending it twice is harmless. Without its hold, a second release would end another hold of a
     /// re-entered lock.</summary>
     public bool MayRunTwice => RequestId is not null || RevokedToken is not null;

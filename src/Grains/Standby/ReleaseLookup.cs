@@ -18,14 +18,17 @@ internal sealed class ReleaseLookup(PeerSilos peers)
     /// <inheritdoc cref="ISiloStandbyGrain.LookUpReleaseAsync"/>
     public static async Task<ReleaseResult?> AnswerAsync(ActorTable table, LeaseEnding release)
     {
-        var lease = LeaseId.FromBits(release.LeaseId);
-        if (table.Find(release.Key) is { } actor)
+        var actor = table.Find(release.Key);
+        var ended = actor?.Read(machine => machine.Ended?.ReasonOf(release.Lease) ?? EndReason.None)
+            ?? table.RecentOutcomes.ReasonOf(release.Key, release.Lease, table.Time.Monotonic());
+
+        // A repeated release would wait for the store, which the asking silo has read already.
+        if (actor is not null && ended != EndReason.Released)
         {
-            var hold = release.RequestId is { } id ? new RequestId(id) : (RequestId?)null;
-            return GrainMessageMapper.Of(await actor.ReleaseAsync(lease, hold).ConfigureAwait(false));
+            return GrainMessageMapper.Of(await actor.ReleaseAsync(release.Lease, release.Hold).ConfigureAwait(false));
         }
 
-        return table.RecentOutcomes.ReasonOf(release.Key, lease, table.Time.Monotonic()) switch
+        return ended switch
         {
             EndReason.None => null,
             EndReason.Released => new() { Outcome = ReleaseOutcome.Released, IsRepeated = true },
@@ -49,7 +52,7 @@ internal sealed class ReleaseLookup(PeerSilos peers)
     /// activation that has missed it still releases the lease in its memory.</returns>
     private async Task<ReleaseResult?> AskAsync(LeaseEnding release)
     {
-        var calls = peers.Responsive.Where(other => !other.Equals(peers.Self) && peers.Features.HasRouter(other))
+        var calls = peers.Active.Where(peers.Features.HasRouter)
             .Select(other => peers.CallAsync(other, grain => grain.LookUpReleaseAsync(release)).Observed()).ToList();
         await ((Task)Task.WhenAll(calls).Observed()).WaitAsync(Patience, Time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -52,8 +52,7 @@ internal sealed class StandbyActors(
         null => Task.CompletedTask,
         var actor when ending.RevokedToken is { } token =>
             actor.RepeatRevokeAsync(new FencingToken(token), new RevokeNote(ending.By, ending.Reason)).AsTask(),
-        var actor => actor.ReleaseAsync(
-            LeaseId.FromBits(ending.LeaseId), ending.RequestId is { } id ? new RequestId(id) : null).AsTask(),
+        var actor => actor.ReleaseAsync(ending.Lease, ending.Hold).AsTask(),
     };
 
     /// <summary>The standby grain of a key on this silo.</summary>
