@@ -121,7 +121,8 @@ public sealed partial class LockMachine
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
         lease = ConsultsStore && migration?.IsNewerThan(lease, fence, Now) == true ? null : lease;
         var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
-        lease ??= ConsultsStore && migration?.HasEndedElsewhere(fence) == true ? null : migration?.LeaseAt(Now);
+        var hasEnded = ConsultsStore && migration?.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter) == true;
+        lease ??= hasEnded ? null : migration?.LeaseAt(Now);
         if (lease?.Left > TimeSpan.Zero && !TryMarkStale(lease) && !_tokens.IsSuperseded(lease))
         {
             Adopt(lease, fence, askedAt);

@@ -45,10 +45,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
         !Left.IsRecovered && (MayBeLost || (found is null && fence <= Left.Fence));
 
-    /// <summary>Whether the fencing counter shows that an exported shared lease, which the store lacks, was claimed and
-    /// ended by another activation. For an exclusive lease, a later verification detects that instead.</summary>
-    public bool HasEndedElsewhere(FencingToken fence) =>
-        Left.Lease is { Lease.IsOfGroup: true } && !MayBeLost && fence > Left.Fence;
+    /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
+    /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
+    /// <param name="lastWriter">The last token of an exclusive lease that this process has granted.</param>
+    public bool HasEndedElsewhere(FencingToken fence, FencingToken lastWriter) =>
+        Left.Lease is { Lease.IsOfGroup: true } shared
+        && (shared.Token < lastWriter || (!MayBeLost && fence > Left.Fence));
 
     /// <summary>Whether the exported lease is newer than the stored one, because the store has reverted to an earlier
     /// state.</summary>

@@ -74,6 +74,29 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.True(Acquire(next, Request(3, LockMode.Shared)).Token > writer.Token);
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void SharedLease_ThatMigratesAfterALaterWriter_DoesNotDisplaceTheCurrentOne(LockMode mode)
+    {
+        var outdated = Hold(Grain, Request(1, mode));
+        Release(Standby, outdated, 1);
+        Pass(1);
+        Release(Standby, Hold(Standby, Request(2)), 2);
+        Pass(1);
+        var other = Key.Start();
+        var current = Hold(other, Request(3, mode));
+        var next = Key.Start();
+        next.Machine.InheritOutcomes(new() { Tokens = Standby.Machine.TakeOutcomes()!.Tokens });
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(new());
+
+        Key.Run(next, static rig => rig.Reclaim());
+        Key.Run(other, static rig => rig.Reclaim());
+
+        Renew(other, current);
+    }
+
     [Fact]
     public void Scope_WhoseOutdatedLeaseIsRestoredAfterAnEviction_DoesNotReenterIt()
     {

@@ -27,4 +27,31 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
         Renew(next, lease);
     }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Lease_WhoseRestoreFailsUntilTheLoadedTimeIsOver_StillExcludes(LockMode mode)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+        var replica = Key.Store.Copy();
+        Pass(25);
+        Renew(Grain, lease);
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(replica);
+        var found = replica.Load(Key.Now).Lease! with { MayHaveEnded = mode != LockMode.Exclusive };
+        Key.Run(next, rig => rig.Load(found, replica.Fence));
+        next.Reclaim();
+        Pass(10);
+        next.Now = Key.Now;
+        next.Failed();
+        Key.GoBackTo(new());
+
+        Key.Run(next, static rig => rig.Reclaim());
+
+        Assert.Equal(AnswerKind.Busy, Acquire(next, Request(2)).Kind);
+        Renew(next, lease);
+    }
 }
