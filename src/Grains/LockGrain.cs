@@ -91,8 +91,9 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
             return;
         }
 
-        var others = Silo.OtherSilos();
         var isStopping = reason.ReasonCode == DeactivationReasonCode.ShuttingDown;
+        var others = Silo.MigrationTargets();
+        others = others.Count == 0 && isStopping ? Silo.OtherSilos() : others;
         if (others.Count == 0 && !(isStopping && Silo.Table.Store.IsDurable))
         {
             return;

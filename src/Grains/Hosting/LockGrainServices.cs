@@ -24,6 +24,7 @@ internal sealed class LockGrainServices : IDisposable
     private readonly StoreMismatches? _mismatches;
     private readonly SiloPauseGuard? _pauses;
     private readonly Lazy<ReleaseLookup?> _releases;
+    private readonly Lazy<PeerSilos?> _peers;
 
     public LockGrainServices(
         IOptions<LockGrainOptions> options,
@@ -72,6 +73,7 @@ internal sealed class LockGrainServices : IDisposable
         };
         Migrations = new(Table.RecordsHolders, time);
         _releases = new(services.GetService<ReleaseLookup>);
+        _peers = new(services.GetService<PeerSilos>);
     }
 
     public MigrationBudget Migrations { get; }
@@ -140,6 +142,11 @@ internal sealed class LockGrainServices : IDisposable
             .Where(member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(_silo.SiloAddress))
             .Select(member => member.SiloAddress)
             .Where(silo => Features?.IsHost(silo) != false)];
+
+    /// <summary>The <see cref="OtherSilos"/> to which a grain may migrate. A migration to one that is silent would
+    /// block the key until it times out.</summary>
+    public IReadOnlyList<SiloAddress> MigrationTargets() =>
+        [.. OtherSilos().Except(_peers.Value?.Health.Failing ?? [])];
 
     public void Dispose() => Table.Dispose();
 }
