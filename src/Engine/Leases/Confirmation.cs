@@ -4,4 +4,8 @@ namespace LockActors.Engine;
 /// scope, whose holds share that id.</summary>
 /// <param name="Hold">The request whose hold is confirmed. Null confirms all holds. The default id confirms none, and
 /// only claims the lease.</param>
-internal readonly record struct Confirmation(RequestId? Hold);
+internal readonly record struct Confirmation(RequestId? Hold)
+{
+    /// <summary>Whether a standby has sent it to return the key, and not the holder.</summary>
+    public bool IsClaim => Hold is { IsNone: true };
+}

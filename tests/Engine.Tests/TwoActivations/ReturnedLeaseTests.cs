@@ -34,4 +34,21 @@ public sealed class ReturnedLeaseTests : GrainAndStandby
 
         Assert.InRange(Key.Store.Load(Key.Now).Lease?.Left.TotalSeconds ?? 0, LongTtl - (2 * ShortTtl), LongTtl);
     }
+
+    /// <summary>The holder may have crashed, and each return of the key would give it another TTL.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Claim_OfASharedLease_RenewsNoHolder(LockMode mode)
+    {
+        var lease = Hold(Standby, Request(1, mode));
+        Pass(20);
+
+        Assert.Equal(AnswerKind.Renewed, Key.Ask(Grain, rig => rig.Confirm(lease, hold: default)));
+
+        Pass(9.9);
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+        Pass(0.6);
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
 }
