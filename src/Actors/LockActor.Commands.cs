@@ -46,10 +46,9 @@ public sealed partial class LockActor
             return ValueTask.FromCanceled<AcquireReply>(cancellationToken);
         }
 
-        if (request is { NeedsConfirm: true, AlwaysConfirms: false }
-            && _table.MayHaveMissedCallsSince(_table.Time.Monotonic() - _table.Limits.LivenessWindow))
+        if (MayHaveBeenRerouted(request))
         {
-            request = request with { FollowsSilence = true };
+            request = request with { MayBeRerouted = true };
         }
 
         LockActor? successor;
@@ -100,6 +99,13 @@ public sealed partial class LockActor
             ? owner.ResumeAsync(Key, request, _table.Time.Monotonic(), Task.FromResult(reply), cancellationToken)
             : new(reply);
     }
+
+    /// <summary>Whether a standby may have served a request or its scope, although the call is not known to be late.
+    /// </summary>
+    private bool MayHaveBeenRerouted(LockRequest request) =>
+        (_table.HasStoreFailed && !request.ReentrancyScope.IsNone)
+        || (request is { NeedsConfirm: true, AlwaysConfirms: false }
+            && _table.MayHaveMissedCallsSince(_table.Time.Monotonic() - _table.Limits.LivenessWindow));
 
     private static AcquireReply ReadAcquire(in Answer answer, LockActor actor)
     {

@@ -125,9 +125,9 @@ public sealed partial record LockRequest
     /// A provisional grant waits that much longer for its confirmation.</summary>
     internal TimeSpan RoundTrip { get; init; }
 
-    /// <summary>Whether this call, which does not say when it was sent, has reached a silo that was silent a moment
-    /// ago. A standby may have served it.</summary>
-    internal bool FollowsSilence { get; init; }
+    /// <summary>Whether this call has reached a silo that was silent a moment ago, or cannot reach its store. A standby
+    /// may have served the request or its scope.</summary>
+    internal bool MayBeRerouted { get; init; }
 
     /// <summary>Whether this call takes the upgrade that its request was offered.</summary>
     internal bool TakesOffer { get; init; }

@@ -12,7 +12,8 @@ internal enum EvidenceKind : byte
     /// <summary>The claim of a shared lease was refused, because its previous owner has extended it.</summary>
     LaterExpiry,
 
-    /// <summary>An extension was refused for another lease, or for another epoch of this one.</summary>
+    /// <summary>An extension was refused for another lease, or for another epoch of this one. Or a verification has
+    /// found another lease in the place of a recovered one that may be an upgrade.</summary>
     OtherLease,
 
     /// <summary>An extension was refused, and the key is free.</summary>

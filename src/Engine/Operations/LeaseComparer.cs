@@ -37,8 +37,15 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
     /// <summary>Classifies a refused verification. A recovered lease has ended if the store has another lease, or still
     /// has a fencing counter for the key. An inherited one has ended if the store has a lease that is not
     /// older, or a higher counter.</summary>
-    public static Evidence OfRefusedVerification(in Lease lease, in StoreRefusal refusal)
+    /// <param name="hasJournals">Whether a load can show that an upgrade was undone and its reader kept.</param>
+    public static Evidence OfRefusedVerification(in Lease lease, in StoreRefusal refusal, bool hasJournals)
     {
+        if (hasJournals && lease.State == LeaseState.Recovered && lease.Epoch == Epoch.OfUpgrade
+            && refusal.ShowsOtherLease())
+        {
+            return new(EvidenceKind.OtherLease);
+        }
+
         var hasOther = refusal.Kind != StoreRefusalKind.Absent;
         var hasGoneBack = refusal.Fence.Value != 0 && refusal.Fence < lease.Token;
         return new(EvidenceKind.NotVerified, refusal.Fence, lease.State switch

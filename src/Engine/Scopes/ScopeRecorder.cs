@@ -64,6 +64,9 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     public bool IsUnconfirmed(RequestId request) => _provisional.Contains(request);
 
+    /// <summary>Whether a hold has not been granted yet, because the store has not acknowledged it.</summary>
+    public bool IsUnwritten(RequestId request) => _unwritten.Contains(request);
+
     /// <summary>The holds that a write may drop from a journal, or null without one. See
     /// <see cref="StoreEffect.KnownHolds"/>.</summary>
     public RequestId[]? KnownHolds(Holder? holder) => HasJournal

@@ -66,6 +66,50 @@ public sealed class AbandonedUpgradeTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, TryAsRival());
     }
 
+    [Fact]
+    public void Upgrade_WhoseReaderHasExpiredAtAGrainWithAFailingStore_IsNotRejected()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Pass(20);
+        Renew(Standby, lease);
+        Pass(15);
+        Grain.Acquire(Request(3));
+        Grain.Failed();
+
+        Assert.Empty(Grain.Acquire(Upgrade(lease)));
+
+        Grain.Failed().Only(AnswerKind.Unavailable);
+    }
+
+    [Fact]
+    public void Upgrade_ThatWaitsWhileTheGrainUndoesItsFirstWrite_IsGranted()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Grain.Acquire(Upgrade(lease));
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Standby.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);
+        Standby.Acquire(Request(3));
+        Standby.Acquire(Upgrade(lease));
+        Grain.Cancel(2);
+        Key.Run(Grain, static rig => rig.Failed());
+
+        var answers = Key.Run(Standby, static _ => []);
+
+        Assert.Equal(AnswerKind.Granted, Assert.Single(answers, each => each.Request == Some.Request(2)).Kind);
+    }
+
+    [Fact]
+    public void TryUpgrade_ThatWaitsForAVerificationWhichFails_IsUnavailable()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        Grain.Acquire(Request(3));
+        Grain.Acquire(Upgrade(lease) with { Wait = TimeSpan.Zero });
+
+        var answers = Grain.Failed();
+
+        Assert.Equal(AnswerKind.Unavailable, Assert.Single(answers, each => each.Request == Some.Request(2)).Kind);
+    }
+
     /// <summary>Leaves the grain's write unanswered.</summary>
     private LeaseId UpgradeAtBoth()
     {

@@ -1,9 +1,71 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>The grain cannot reach the store, while its standby can.</summary>
 public sealed class StoreCutTests : GrainAndStandby
 {
     public static TheoryData<LockMode> Modes => [.. Enum.GetValues<LockMode>()];
+
+    [Theory]
+    [InlineData(false, AnswerKind.Granted)]
+    [InlineData(true, AnswerKind.Busy)]
+    public void Reentry_WhoseWriteHasFailed_HoldsTheLockOnlyIfRepeatedAndConfirmed(bool isRepeated, AnswerKind rival)
+    {
+        var lease = Hold(Grain, InScope(1));
+        Grain.Acquire(InScope(2));
+        Grain.Failed().Only(AnswerKind.Unavailable);
+        Pass(0.1);
+        Release(Grain, lease, 1);
+        if (isRepeated)
+        {
+            Hold(Grain, InScope(2));
+        }
+
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(rival, TryAsRival());
+    }
+
+    [Fact]
+    public void Reentry_ThatIsCancelledBeforeItsWriteFails_LeavesTheFirstHoldAlone()
+    {
+        Hold(Grain, InScope(1));
+        Grain.Acquire(InScope(2));
+        Grain.Cancel(2);
+        Grain.Failed();
+
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Fact]
+    public void LateRequest_WhoseWaitEndsBeforeTheStandbyHasReadTheStore_IsUnavailable()
+    {
+        var request = Request(1) with { Wait = TimeSpan.FromSeconds(0.5), Hold = TimeSpan.FromSeconds(0.5) };
+        Hold(Grain, request);
+        Standby.Renew(7);
+        Standby.Acquire(Overdue(request));
+
+        Standby.Advance(0.5).Only(AnswerKind.Unavailable);
+    }
+
+    [Fact]
+    public void Try_BehindAWaiterWhoseLoadHasFailed_StillJoinsTheLeaseOfTheStandby()
+    {
+        var waiter = Request(1, LockMode.Semaphore) with { Wait = TimeSpan.FromSeconds(5), Hold = TimeSpan.Zero };
+        Hold(Standby, waiter with { Hold = null });
+        Pass(0.1);
+        Grain.Acquire(waiter, Some.Lease(50));
+        Grain.AnswerFrom(Key.Store);
+        Assert.Equal(StoreVerb.Load, Grain.Effect.Verb);
+        Grain.Failed();
+        Pass(0.1);
+        Key.Run(Grain, static rig => rig.Expire());
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(2, LockMode.Semaphore)).Kind);
+    }
 
     [Theory]
     [MemberData(nameof(Modes))]

@@ -40,6 +40,20 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
+    [InlineData("8303184")]
+    [InlineData("8213541 --only NestedScopes,SecondSilo,Deactivations,SiloCuts,FaultsAfterRecovery")]
+    [InlineData(
+        "8114018 --only HttpCallers,ProtocolCallers,Permits,SavedLocks,SecondSilo,ThirdSilo,StoreCuts,LateMessages,"
+        + "AnyActivation")]
+    [InlineData(
+        "27158669 --only SharedScopes,SecondSilo,ThirdSilo,LoadBeforeWrite,CallerPauses,StoreCuts,LateMessages,"
+        + "AnyActivation,CoincidingFaults")]
+    [InlineData(
+        "5572120 --only Readers,SharedScopes,Handoffs,SecondSilo,ThirdSilo,LoadBeforeWrite,LateMessages,"
+        + "RepeatedMessages,AnyActivation,StoreTimeouts")]
+    [InlineData(
+        "5618216 --only GrainCallers,Readers,SharedScopes,SavedLocks,Handoffs,Queries,ThirdSilo,WebSilo,"
+        + "LoadBeforeWrite,SiloCuts,LateMessages,RepeatedMessages,AnyActivation")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
