@@ -199,9 +199,11 @@ public sealed class SubscriptionTests : OneRedisTestBase
             await WaitOnceAsync(store);
         }
 
+        clock.Advance(TimeSpan.FromMilliseconds(9_999));
+        await WaitOnceAsync(store);
         Assert.Equal(1, requests);
         await Plain.ExecuteAsync("ACL", "SETUSER", "default", "+subscribe");
-        clock.Advance(10);
+        clock.Advance(TimeSpan.FromMilliseconds(1));
         using var watch = store.WatchOutside(Key, static () => { });
         await UntilChannelsAsync(KeyChannel, 1);
     }
