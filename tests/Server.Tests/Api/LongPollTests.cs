@@ -92,7 +92,9 @@ public sealed class LongPollTests : IDisposable
         var waiting = AcquireAsync(server, "{\"waitMs\":60000,\"holdMs\":60000}");
         await WaitersAsync(server, 1);
 
-        _clock.Advance(most);
+        _clock.Advance(most - TimeSpan.FromMilliseconds(1));
+        Assert.True((await server.Service.GetAsync(Key)).Waiters is [{ Connected: true }]);
+        _clock.Advance(TimeSpan.FromMilliseconds(1));
 
         Assert.Equal(HttpStatusCode.Accepted, (await waiting).Status);
     }
