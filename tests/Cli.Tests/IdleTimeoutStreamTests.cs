@@ -26,6 +26,24 @@ public sealed class IdleTimeoutStreamTests
     }
 
     [Fact]
+    public async Task Read_AfterOneThatWasJustInTime_GetsTheWholeTimeoutAgain()
+    {
+        var (silence, moment) = (TimeSpan.FromSeconds(7), TimeSpan.FromMilliseconds(1));
+        await using var stream = new IdleTimeoutStream(_pipe.Reader.AsStream(), silence, _clock);
+        var first = stream.ReadAsync(_buffer).AsTask();
+        _clock.Advance(silence - moment);
+        await _pipe.Writer.WriteAsync(new byte[1]);
+        Assert.Equal(1, await first.Soon());
+
+        var second = stream.ReadAsync(_buffer).AsTask();
+
+        _clock.Advance(silence - moment);
+        Assert.Equal(1, _clock.ArmedTimers);
+        _clock.Advance(moment);
+        await Assert.ThrowsAsync<IOException>(() => second.Soon());
+    }
+
+    [Fact]
     public async Task Read_OfWhatComes_StartsTheTimeAnew()
     {
         await using var stream = New();

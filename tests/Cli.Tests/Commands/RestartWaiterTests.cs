@@ -35,6 +35,12 @@ public sealed class RestartWaiterTests
     }
 
     [Fact]
+    public async Task Wait_JustBeforeItsTimeout_ReadsOnceMore()
+    {
+        Assert.Equal(["d"], await WaitAsync(2.001, ["a"], ["b"], ["c"], ["d"]));
+    }
+
+    [Fact]
     public async Task Wait_WhileAReasonApplies_PrintsItOnce()
     {
         await WaitAsync(60, ["a"], ["a", "b"], ["b"], [], []);
@@ -42,7 +48,7 @@ public sealed class RestartWaiterTests
         Assert.Equal(["a", "b"], _said);
     }
 
-    private async Task<IReadOnlyList<string>> WaitAsync(int timeout, params string[][] reads)
+    private async Task<IReadOnlyList<string>> WaitAsync(double timeout, params string[][] reads)
     {
         var begun = _clock.Now;
         var waiting = new RestartWaiter(ReadAsync, _said.Add, _clock).WaitAsync(TimeSpan.FromSeconds(timeout));
