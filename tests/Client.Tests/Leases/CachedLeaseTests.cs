@@ -328,5 +328,50 @@ public class CachedLeaseTests : HandleTestBase
         Assert.Equal(releases, Service.Releases.Count);
     }
 
+    [Theory]
+    [InlineData(9_999, 0)]
+    [InlineData(10_000, 1)]
+    public async Task Lease_AfterEachGrant_IsCachedOnlyByAReleaseWithinTenSeconds(int milliseconds, int releases)
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            var releaseAt = Clock.Now + TimeSpan.FromMilliseconds(milliseconds);
+            for (var use = 0; use < 99; use++)
+            {
+                await (await Client.AcquireAsync(Some.Key, Keeping)).ReleaseAsync();
+                Clock.Advance(TimeSpan.FromMilliseconds(100));
+            }
+
+            var last = await Client.AcquireAsync(Some.Key, Keeping);
+            Clock.Advance(releaseAt - Clock.Now);
+            await last.ReleaseAsync();
+
+            Assert.Equal(round + releases, Service.Releases.Count);
+            Clock.Advance(TimeSpan.FromMilliseconds(1));
+            Assert.Equal(round + 1, Service.Releases.Count);
+        }
+    }
+
+    [Theory]
+    [InlineData(900, 900)]
+    [InlineData(1_100, 1_000)]
+    public async Task IdleLease_InASharedStore_GoesBackAfterKeepIdleOrASecond(int keepIdle, int milliseconds)
+    {
+        var store = Interposed.BeforeAny<IStoreBackedLockService>(null!, static (_, _) => TimeSpan.FromMinutes(10));
+        var service = Interposed.Before(
+            Service, (_, arguments) => arguments is [Type type] && type.IsInstanceOfType(store) ? store : null);
+        using var client = new LockClient(service, time: Clock);
+        var options = Keeping with { KeepIdle = TimeSpan.FromMilliseconds(keepIdle) };
+        for (var use = 0; use < 2; use++)
+        {
+            await (await client.AcquireAsync(Some.Key, options)).ReleaseAsync();
+            Clock.Advance(TimeSpan.FromMilliseconds(milliseconds - 1));
+            Assert.Empty(Service.Releases);
+        }
+
+        Clock.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.Single(Service.Releases);
+    }
+
     private void Recall() => Service.Acquires[^1].Keeper!.Recall(Some.Lease(1));
 }

@@ -37,6 +37,21 @@ public sealed class AcquireScheduleTests
         }
     }
 
+    [Theory]
+    [InlineData(60, 7, 7)]
+    [InlineData(7, 60, 7)]
+    public void LongPoll_HoweverManyCallsItTakes_EndsWithTheShorterOfHoldAndWait(int wait, int hold, int seconds)
+    {
+        var schedule = new AcquireSchedule(Some.LockRequest(1, wait, hold), TimeSpan.FromSeconds(2), default, Start);
+        var end = Start + TimeSpan.FromSeconds(seconds);
+
+        for (var call = 0; call < 3; call++)
+        {
+            schedule.Next(Start + TimeSpan.FromSeconds(2 * call));
+            Assert.Equal((false, true), (schedule.IsHoldOver(end - TimeSpan.FromTicks(1)), schedule.IsHoldOver(end)));
+        }
+    }
+
     [Fact]
     public void Next_OfARequestThatHadWaitedBefore_GoesOnCounting()
     {
