@@ -112,7 +112,6 @@ public sealed class MembershipWatchTests : IMembershipWatchListener, IDisposable
         AssertSilent();
     }
 
-    /// <summary>Cosmos DB throws for a missing row.</summary>
     [Fact]
     public void Check_OfATableThatHangs_EndsAfterTenSecondsEachTime()
     {
@@ -128,6 +127,7 @@ public sealed class MembershipWatchTests : IMembershipWatchListener, IDisposable
         }
     }
 
+    /// <summary>Cosmos DB throws for a missing row.</summary>
     [Fact]
     public async Task Check_WhoseRowCannotBeRead_JudgesByTheWholeTable()
     {
@@ -185,16 +185,40 @@ public sealed class MembershipWatchTests : IMembershipWatchListener, IDisposable
         Assert.Equal(seconds, (_clock.GetUtcNow() - started).TotalSeconds);
     }
 
+    [Theory]
+    [InlineData(false, 45, 2.5)]
+    [InlineData(true, 45, 45)]
+    [InlineData(true, 2, 2.5)]
+    [InlineData(true, 100_000, 86_400)]
+    public async Task Watch_InEachRound_ReadsAtTheEndOfItsInterval(bool isShared, int tableRefresh, double seconds)
+    {
+        await CheckAsync(Own);
+        _options.Store = isShared ? new SharedLeaseStore(_clock) : NoLeaseStore.Instance;
+        using var watch = NewWatch(listener: null, tableRefresh);
+        var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);
+        watch.Participate(lifecycle);
+        await Task.Run(() => lifecycle.OnStart());
+
+        for (var round = 0; round < 2; round++)
+        {
+            _table.ClearReceivedCalls();
+            _clock.Advance(TimeSpan.FromSeconds(seconds) - TimeSpan.FromMilliseconds(1));
+            Assert.Empty(_table.ReceivedCalls());
+            _clock.Advance(TimeSpan.FromMilliseconds(1));
+            Assert.Single(_table.ReceivedCalls());
+        }
+    }
+
     void IMembershipWatchListener.OnMissing(int checks) => _misses.Add(checks);
 
     void IMembershipWatchListener.OnUnreadable(Exception error) =>
         Assert.True(error is TimeoutException or IOException, $"{error}");
 
-    private MembershipWatch NewWatch(IMembershipWatchListener? listener) => new(
+    private MembershipWatch NewWatch(IMembershipWatchListener? listener, int tableRefresh = 45) => new(
         _table,
         _silo,
         Options.Create(_options),
-        Options.Create(new ClusterMembershipOptions { TableRefreshTimeout = TimeSpan.FromSeconds(45) }),
+        Options.Create(new ClusterMembershipOptions { TableRefreshTimeout = TimeSpan.FromSeconds(tableRefresh) }),
         _log,
         _clock,
         listener);

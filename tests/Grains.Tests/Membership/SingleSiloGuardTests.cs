@@ -13,6 +13,7 @@ public sealed class SingleSiloGuardTests
     private static readonly SiloAddress Other = SiloAddress.FromParsableString("127.0.0.1:2@1");
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Silence = 3 * Period;
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(1);
 
     private readonly SimClock _clock = new();
     private readonly IMembershipTable _table = Substitute.For<IMembershipTable>();
@@ -117,6 +118,49 @@ public sealed class SingleSiloGuardTests
         _clock.Advance(1.5 * Period);
 
         await Assert.ThrowsAsync<OrleansConfigurationException>(() => start.Soon());
+    }
+
+    /// <summary>A joining silo has only a start time.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Start_BesideASilentMember_IsRefusedUntilItsSilenceAndOneMoreWaitHavePassed(bool isJoining)
+    {
+        var other = Row(Other, isJoining ? SiloStatus.Joining : SiloStatus.Active);
+        (other.StartTime, other.IAmAliveTime) =
+            isJoining ? (other.IAmAliveTime, other.StartTime) : (other.StartTime, other.IAmAliveTime);
+        _rows.Add(other);
+
+        _clock.Advance(Silence - Moment);
+        await Assert.ThrowsAsync<OrleansConfigurationException>(() => New().RequireAsync(default).Soon());
+        _clock.Advance(Moment);
+        var start = Task.CompletedTask;
+        Inline.Run(() => start = New().RequireAsync(default));
+
+        _clock.Advance((1.5 * Period) - Moment);
+        Assert.False(start.IsCompleted);
+        _clock.Advance(Moment);
+        await start.Soon();
+    }
+
+    /// <summary>The last of the polls comes a tenth of a second before the refusal.</summary>
+    [Theory]
+    [InlineData(9_899, true)]
+    [InlineData(9_900, false)]
+    public void Start_AfterItHasDeclaredAMemberDead_WaitsTenSecondsForTheTable(int milliseconds, bool isAllowed)
+    {
+        _rows.Add(Row(Other, SiloStatus.Active));
+        _clock.Advance(Silence);
+        var start = Task.CompletedTask;
+        Inline.Run(() => start = New().RequireSureAsync(default));
+
+        _clock.Advance((1.5 * Period) + TimeSpan.FromMilliseconds(milliseconds));
+        _rows[1].Status = SiloStatus.Dead;
+        Assert.False(start.IsCompleted);
+        _clock.Advance(isAllowed ? Moment : 100 * Moment);
+
+        Assert.Equal(isAllowed, start.IsCompletedSuccessfully);
+        Assert.Equal(!isAllowed, start.Exception?.InnerException is OrleansConfigurationException);
     }
 
     [Fact]
