@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using LockActors.Contracts;
 
 namespace LockActors.Grains.Tests;
@@ -12,6 +13,12 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, 
 
     /// <summary>The grain types of its manifest; null if that has not arrived.</summary>
     public string[]? GrainTypes { get; set; } = [LockGrainTypes.Lock, LockGrainTypes.Standby, LockGrainTypes.Settings];
+
+    /// <summary>The properties of each grain type in its manifest.</summary>
+    public ImmutableDictionary<string, string> GrainProperties { get; set; } =
+        ImmutableDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    public Func<Task<ReleaseResult?>> OnLookUp { get; set; } = static () => throw new NotSupportedException();
 
     public Func<Task<bool>> OnPing { get; set; } = static () => Task.FromResult(true);
 
@@ -46,7 +53,7 @@ internal sealed class FakePeer(int port) : ISiloStandbyGrain, ISiloRouterGrain, 
 
     public Task<byte[]> RankActorsAsync(string[] keys) => Task.FromResult(Array.ConvertAll(keys, _ => Rank));
 
-    public Task<ReleaseResult?> LookUpReleaseAsync(LeaseEnding release) => throw new NotSupportedException();
+    public Task<ReleaseResult?> LookUpReleaseAsync(LeaseEnding release) => OnLookUp();
 
     public Task ApplyEndingsAsync(LeaseEnding[] endings)
     {

@@ -22,7 +22,8 @@ internal sealed class StandbyRig : IDisposable
     private readonly ILeaseStore _lossSource = Substitute.For<ILeaseStore>();
     private readonly ServiceProvider _services;
 
-    public StandbyRig(bool isDurable = true)
+    /// <param name="peerClock">The clock that times pings and other calls to silos. Default: the system's.</param>
+    public StandbyRig(bool isDurable = true, TimeProvider? peerClock = null)
     {
         var details = Substitute.For<ILocalSiloDetails>();
         details.SiloAddress.Returns(Self.Address);
@@ -34,6 +35,7 @@ internal sealed class StandbyRig : IDisposable
             .AddSingleton(all => SiloServices.Create(Substitute.For<IGrainRuntime>(), _clock, store, all))
             .AddSingleton<StandbyReferences>().AddSingleton<StoreMismatches>().AddSingleton<CrashedSilos>()
             .AddSingleton<PeerSilos>().AddSingleton<OutdatedSilos>().AddSingleton<StandbyCallFilter>()
+            .AddSingleton(new SystemClock(peerClock ?? TimeProvider.System))
             .AddSingleton<IGrainReferenceRuntime>(new FakeReferenceRuntime([]))
             .AddSingleton(all => new DataLossGuard(all) { Time = GuardClock })
             .AddSingleton<StandbyActors>().AddSingleton<StandbyAdmission>().AddSingleton<KeyLocator>()
@@ -92,7 +94,7 @@ internal sealed class StandbyRig : IDisposable
     private static GrainManifest ManifestOf(FakePeer silo) => new(
         silo.GrainTypes!.ToImmutableDictionary(
             GrainType.Create,
-            static _ => new GrainProperties(ImmutableDictionary.Create<string, string>(StringComparer.Ordinal))),
+            _ => new GrainProperties(silo.GrainProperties)),
         silo.HasRouter
             ? ImmutableDictionary<GrainInterfaceType, GrainInterfaceProperties>.Empty.Add(
                 new(ISiloRouterGrain.InterfaceType),
