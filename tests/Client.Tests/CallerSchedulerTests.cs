@@ -46,6 +46,21 @@ public sealed class CallerSchedulerTests
     }
 
     [Fact]
+    public async Task Callback_EachTimeItsLoopStalls_RunsOnThePoolAfterThreeSeconds()
+    {
+        var caller = _loop.Handle(NewScheduler);
+        for (var round = 0; round < 2; round++)
+        {
+            var run = caller.RunAsync(IsOnLoopAsync);
+
+            await _clock.AssertEndsAfterAsync(3, () => run.IsCompleted);
+
+            Assert.False(await run);
+            _loop.Pump();
+        }
+    }
+
+    [Fact]
     public async Task Callback_OfALoopThatRefusesIt_RunsOnThePoolAtOnce()
     {
         _loop.IsClosed = true;
