@@ -20,19 +20,26 @@ public sealed class MinHoldCallsTests : HandleTestBase
         Assert.Equal(0, Clock.ArmedTimers);
     }
 
+    /// <summary>The times are in seconds.</summary>
     [Theory]
-    [InlineData(60, 1)]
-    [InlineData(50, 2)]
-    public void Reader_WhoseGrantIsShorterThanMinHold_RenewsAtMostTwice(int renewedFor, int renewals)
+    [InlineData(LockMode.Shared, 0, 60, 59.95, 60, 0)]
+    [InlineData(LockMode.Shared, 0, 60, 59.94, 60, 1)]
+    [InlineData(LockMode.Shared, 0, 60, 45, 50, 2)]
+    [InlineData(LockMode.Shared, 10, 60, 45, 60, 1)]
+    [InlineData(LockMode.Exclusive, 0, 30, 30, 60, 1)]
+    [InlineData(LockMode.Exclusive, 10, 60, 50, 60, 0)]
+    public void Holder_WhoseGrantIsShorterThanMinHold_RenewsAtMostTwice(
+        LockMode mode, int waited, int ttl, double validFor, int renewedFor, int renewals)
     {
         Service.OnAcquire = (request, _) =>
         {
-            var reply = Service.Granted(request);
-            return new(reply with { Grant = reply.Grant! with { ValidFor = TimeSpan.FromSeconds(45) } });
+            Clock.Advance(waited);
+            var grant = Service.Granted(request with { Ttl = TimeSpan.FromSeconds(ttl) }).Grant!;
+            return new(new AcquireReply(LockOutcome.Granted, grant with { ValidFor = TimeSpan.FromSeconds(validFor) }));
         };
         Service.OnRenew = _ => new(Service.Renewed(TimeSpan.FromSeconds(renewedFor)));
 
-        Take(Minute with { Mode = LockMode.Shared });
+        Take(Minute with { Mode = mode, ReentrancyScope = ReentrancyScope.New() });
 
         Assert.Equal(renewals, Service.Renewals.Count);
     }

@@ -49,14 +49,9 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
                         reply = await ConfirmationOf(hold).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
                     }
 
-                    // A holder that joins a lease may get less time than it has asked for. So may its first renewal,
-                    // from a shorter extension that was in flight.
-                    var renewals = mayLackMinHold ? 2 : 0;
-                    while (renewals-- > 0 && reply.IsGranted && !Covers(reply.Grant, options.MinHold, askedAt))
+                    if (mayLackMinHold && reply.IsGranted)
                     {
-                        var hold = new LeaseHold(reply.Grant, HoldOf(request), call.Options.Context);
-                        var ttl = options.MinHold > reply.Grant.Ttl ? options.MinHold : reply.Grant.Ttl;
-                        reply = await ConfirmationOf(hold, ttl).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
+                        reply = await EnsureMinHoldAsync(reply, request, call, askedAt, ended).ConfigureAwait(false);
                     }
                 }
                 catch (OperationCanceledException)
@@ -120,12 +115,23 @@ internal sealed class LeaseRequester(ClientRuntime runtime, LockClientOptions cl
         }
     }
 
-    /// <summary>Whether a grant lasts for a MinHold from its request. The validity of a new lease looks shorter: a
-    /// grain and a server each subtract the time of the call with its drift, and the server rounds down.</summary>
-    private bool Covers(LockGrant grant, TimeSpan minHold, TimeSpan askedAt)
+    /// <summary>Renews a grant that is too short for its MinHold. The first renewal may be served by a shorter
+    /// extension that was in flight, so there can be a second one.</summary>
+    private async ValueTask<AcquireReply> EnsureMinHoldAsync(
+        AcquireReply reply, LockRequest request, AcquireArguments call, TimeSpan askedAt, CancellationToken ended)
     {
-        var subtracted = (2.1 * (runtime.Time.Monotonic() - askedAt)) + TimeSpan.FromMilliseconds(1);
-        return grant.Ttl >= minHold && grant.CountedFrom + grant.ValidFor + subtracted >= askedAt + minHold;
+        var check = new MinHoldCheck(call.Options.MinHold, request.Mode);
+        var isMet = check.IsMetByGrant(reply.Grant!, askedAt, runtime.Time.Monotonic());
+        for (var renewals = 0; !isMet && reply.IsGranted && renewals < 2; renewals++)
+        {
+            var hold = new LeaseHold(reply.Grant, HoldOf(request), call.Options.Context);
+            var ttl = check.MinHold > reply.Grant.Ttl ? check.MinHold : reply.Grant.Ttl;
+            askedAt = runtime.Time.Monotonic();
+            reply = await ConfirmationOf(hold, ttl).RunAsync(call.WaitUntil, ended).ConfigureAwait(false);
+            isMet = reply.IsGranted && check.IsMetByValidity(reply.Grant, askedAt, runtime.Time.Monotonic());
+        }
+
+        return reply;
     }
 
     /// <param name="ttl">The TTL of a renewal that takes the place of the confirmation. Default: none.</param>
