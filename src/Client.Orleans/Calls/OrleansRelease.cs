@@ -31,6 +31,8 @@ internal sealed class OrleansRelease(LeaseId lease, RequestId? hold)
     public ReleaseReply ReplyOf(ReleaseResult? result, bool isRetried)
     {
         var reply = result is null ? new(ReleaseOutcome.Unavailable) : Read(result);
+        // The release that this one repeats may be its own earlier attempt.
+        reply = _earlierAttempts is null ? reply : reply with { IsRepeated = false };
         var mayHaveSucceeded = reply.IsLeaseUnknown || (isRetried && reply.Outcome == ReleaseOutcome.Unavailable);
         return mayHaveSucceeded && _earlierAttempts is { } earlier ? WithEarlierAttempt(reply, earlier) : reply;
     }

@@ -124,7 +124,7 @@ public class ReleaseTests : HandleTestBase
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Release_OfASavedLock_SucceedsOnlyOnceTheStoreHasIt(bool isAtServer, bool isStoredInTime)
+    public async Task Release_OfASavedLock_WaitsForTheStoreUpToTheCleanupTimeout(bool isAtServer, bool isStoredInTime)
     {
         var handle = Take();
         await handle.SaveAsync();
@@ -135,9 +135,11 @@ public class ReleaseTests : HandleTestBase
         Assert.False(release.IsCompleted);
 
         reply = isStoredInTime ? new(ReleaseOutcome.Released) { IsRepeated = true } : reply;
-        Clock.Advance(4);
+        Clock.Advance(3.9);
+        Assert.Equal(isStoredInTime, release.IsCompleted);
+        Clock.Advance(0.1);
 
-        Assert.Equal(isStoredInTime, await release.Soon());
+        Assert.True(await release.Soon());
     }
 
     /// <summary>The pause before a retry has jitter: it is 25 to 50 ms, and then 50 to 100 ms.</summary>

@@ -24,7 +24,7 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
 
     /// <param name="first">The first attempt, which may have thrown or still be open.</param>
     /// <param name="needsResult">Whether to wait for the other attempts if one finds no lease.</param>
-    /// <returns>Whether any attempt has released the lock, and it can no longer be resumed.</returns>
+    /// <returns>Whether any attempt has released the lock.</returns>
     public async Task<bool> RunAsync(Task<ReleaseReply> first, bool needsResult)
     {
         var retries = new RetryLoop(runtime.Time, SendAsync, OnError)
@@ -47,7 +47,7 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return _released.Task.IsCompleted && !(_isGivenUp && hold.IsSaved);
+        return _released.Task.IsCompleted;
     }
 
     private Task<bool> SendAsync() => TrackAsync(hold.ReleaseAsync(runtime.Service).AsTask());

@@ -109,6 +109,22 @@ public sealed class OrleansReleaseTests
         Assert.Empty(_grain.ReceivedCalls());
     }
 
+    /// <summary>The holder of a saved lock takes a repeated release for that of another handle.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Release_IsReportedAsRepeated_UnlessTheRouterHasRepeatedIt(bool isRerouted)
+    {
+        if (isRerouted)
+        {
+            _release.Call.OnRetriedElsewhere!(_release, _answer.Task);
+        }
+
+        var reply = _release.ReplyOf(new() { Outcome = ReleaseOutcome.Released, IsRepeated = true }, isRetried: false);
+
+        Assert.Equal(!isRerouted, reply.IsRepeated);
+    }
+
     private void SendOnDetour(ClusterSurvey cluster, int ageSeconds)
     {
         var detour = new Detour(new FakeRoutes().NewRoute(), cluster, _clock);
