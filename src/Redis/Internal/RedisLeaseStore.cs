@@ -385,14 +385,22 @@ internal sealed class RedisLeaseStore
         {
             // A renewal may reach a new master before this process has detected the failover.
             var reply = await ChangeAsync(renewal).ConfigureAwait(false);
-            if (Grace is not null && (MayShowDataLoss(reply) || MayGrantAtNewMaster(renewal, effect)))
+            if (Grace is not null && MayShowDataLoss(reply))
             {
                 // A flush closes no connection. A server that evicts restores leases only in a grace period, and a silo
                 // must know of the loss before it admits a holder to a restored lease.
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                reply = MayGrantAtNewMaster(renewal, effect) ? UnansweredProbe
-                    : Grace.IsInGracePeriod(renewal.Keys[0]) ? reply.InGracePeriod(effect)
-                    : reply;
+                reply = Grace.IsInGracePeriod(renewal.Keys[0]) ? reply.InGracePeriod(effect) : reply;
+            }
+
+            if (reply.Outcome == StoreOutcome.Done && MayGrantAtNewMaster(renewal, effect))
+            {
+                reply = await IsInGracePeriodAsync(key).ConfigureAwait(false) switch
+                {
+                    null => UnansweredProbe,
+                    true => reply.InGracePeriod(effect),
+                    false => reply,
+                };
             }
 
             var isTooEarly = reply.Outcome == StoreOutcome.Refused && !effect.MustExist
@@ -415,7 +423,7 @@ internal sealed class RedisLeaseStore
     /// <summary>Whether an extension serves a grant on a server that has not been probed since the connection changed.
     /// A promoted replica may have the lease, but lack the write with which another activation has ended it.</summary>
     private bool MayGrantAtNewMaster(LeaseCommand extension, in StoreEffect effect) =>
-        effect.ServesGrant && !Grace!.IsServerKnown(extension.Keys[0]);
+        effect.ServesGrant && Grace?.IsServerKnown(extension.Keys[0]) == false;
 
     /// <summary>Extends a semaphore lease and asks for more permits. That is a grant, so it is not allowed in a grace
     /// period: the permits may belong to a lease that has yet to be restored. A failover may become known only after
