@@ -143,10 +143,10 @@ internal sealed class LockGrainServices : IDisposable
             .Select(member => member.SiloAddress)
             .Where(silo => Features?.IsHost(silo) != false)];
 
-    /// <summary>The <see cref="OtherSilos"/> to which a grain may migrate. A migration to one that is silent would
-    /// block the key until it times out.</summary>
+    /// <summary>The <see cref="OtherSilos"/> to which a grain may migrate. One that is silent or cut off from the
+    /// store would block the key.</summary>
     public IReadOnlyList<SiloAddress> MigrationTargets() =>
-        [.. OtherSilos().Except(_peers.Value?.Health.Failing ?? [])];
+        [.. OtherSilos().Except(_peers.Value?.Health.RecentlyFailing ?? [])];
 
     public void Dispose() => Table.Dispose();
 }

@@ -8,6 +8,8 @@ internal sealed class SiloHealth(IPeerPings peers, TimeProvider time)
     /// <summary>The pause between two checks, however many callers ask.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan MaxResultAge = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, SilenceProbe> _probes = [];
     private readonly Dictionary<SiloAddress, StoppingSiloProbe> _stoppingProbes = [];
@@ -18,6 +20,10 @@ internal sealed class SiloHealth(IPeerPings peers, TimeProvider time)
 
     /// <summary>The silos that the last check found silent or cut off.</summary>
     public SiloAddress[] Failing => _failing;
+
+    /// <summary>The <see cref="Failing"/> silos, unless the last check is so old that they may have recovered.
+    /// </summary>
+    public SiloAddress[] RecentlyFailing => time.Monotonic() - _checkedAt < MaxResultAge ? _failing : [];
 
     public Task<ClusterSurvey> CheckAsync()
     {
