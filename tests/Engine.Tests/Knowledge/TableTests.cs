@@ -79,6 +79,21 @@ public sealed class TableTests
             change => Assert.True(doubted.After(change).MayBeLost));
     }
 
+    [Fact]
+    public void ClosedLease_ThatAnotherActivationHasWritten_IsOpenAgain() => Assert.Empty(
+        from change in new[] { LeaseEvent.ClaimedElsewhere, LeaseEvent.ChangedElsewhere }
+        from state in Enum.GetValues<LeaseState>()
+        where new LeaseKnowledge(state).After(LeaseEvent.MayHaveEnded).After(change).IsClosed
+        select (change, state));
+
+    [Fact]
+    public void Lease_ThatAnotherActivationHasRestored_MayHaveUnknownHolders()
+    {
+        var loaded = new LeaseKnowledge(LeaseState.Claimed).After(LeaseEvent.AllHoldersLoaded);
+
+        Assert.False(loaded.After(LeaseEvent.RestoredElsewhere).HasLoadedHolders);
+    }
+
     private static string[] FactsOf(Situation situation, bool showsEnd = false) =>
     [
         $"{situation.Mode}", $"{situation.State}", $"{situation.Kind}",
