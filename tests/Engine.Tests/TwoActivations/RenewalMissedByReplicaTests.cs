@@ -10,15 +10,7 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
     [InlineData(LockMode.Semaphore)]
     public void Lease_IsRestoredForTheTimeThatHasMigrated(LockMode mode)
     {
-        var lease = Hold(Grain, Request(1, mode));
-        var replica = Key.Store.Copy();
-        Pass(25);
-        Renew(Grain, lease);
-        var next = Key.Start();
-        next.Machine.TakeOver(Grain.Leave(), next.Moment);
-        Key.GoBackTo(replica);
-        var found = replica.Load(Key.Now).Lease! with { MayHaveEnded = mode != LockMode.Exclusive };
-        Key.Run(next, rig => rig.Load(found, replica.Fence));
+        var (lease, next) = MigrateAndLoadFromReplica(mode);
 
         Key.Run(next, static rig => rig.Reclaim());
         Pass(29);
@@ -34,15 +26,7 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
     [InlineData(LockMode.Semaphore)]
     public void Lease_WhoseRestoreFailsUntilTheLoadedTimeIsOver_StillExcludes(LockMode mode)
     {
-        var lease = Hold(Grain, Request(1, mode));
-        var replica = Key.Store.Copy();
-        Pass(25);
-        Renew(Grain, lease);
-        var next = Key.Start();
-        next.Machine.TakeOver(Grain.Leave(), next.Moment);
-        Key.GoBackTo(replica);
-        var found = replica.Load(Key.Now).Lease! with { MayHaveEnded = mode != LockMode.Exclusive };
-        Key.Run(next, rig => rig.Load(found, replica.Fence));
+        var (lease, next) = MigrateAndLoadFromReplica(mode);
         next.Reclaim();
         Pass(10);
         next.Now = Key.Now;
@@ -53,5 +37,19 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
 
         Assert.Equal(AnswerKind.Busy, Acquire(next, Request(2)).Kind);
         Renew(next, lease);
+    }
+
+    private (LeaseId Lease, Rig Next) MigrateAndLoadFromReplica(LockMode mode)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+        var replica = Key.Store.Copy();
+        Pass(25);
+        Renew(Grain, lease);
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(replica);
+        var found = replica.Load(Key.Now).Lease! with { MayHaveEnded = mode != LockMode.Exclusive };
+        Key.Run(next, rig => rig.Load(found, replica.Fence));
+        return (lease, next);
     }
 }
