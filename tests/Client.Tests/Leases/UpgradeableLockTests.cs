@@ -35,6 +35,28 @@ public sealed class UpgradeableLockTests : IDisposable
         Assert.Equal(LockMode.Exclusive, raises.Mode);
     }
 
+    /// <summary>A request ends if its offer was not accepted in time, which does not show that others read.</summary>
+    [Fact]
+    public async Task Upgrade_WithoutAWait_WhoseRequestHasEnded_AsksAgain()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        AnswerUntilRenewed(new(LockOutcome.Ended, Reason: EndReason.Dropped));
+
+        Assert.True(await raises.TryUpgradeAsync(TimeSpan.Zero).AsTask().Soon());
+    }
+
+    [Fact]
+    public async Task Upgrade_WithoutAWait_WhoseRequestEndsTwice_IsUnavailableAndKeepsTheReadLock()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        _service.OnAcquire = static (_, _) => new(new AcquireReply(LockOutcome.Ended, Reason: EndReason.Dropped));
+
+        await Assert.ThrowsAsync<LockUnavailableException>(() => raises.TryUpgradeAsync(TimeSpan.Zero).AsTask().Soon());
+
+        Assert.Equal(3, _service.Acquires.Count);
+        Assert.True(raises.IsHeld);
+    }
+
     [Fact]
     public async Task Upgrade_RefusedAfterARenewal_Throws()
     {

@@ -23,8 +23,10 @@ internal sealed partial class HeldLease
         var until = Now().After(how.WaitOrMaxValue);
         var context = Context.UnlessCallerHasOne();
         var isSure = false;
+        var hasRepeatedTry = false;
         while (true)
         {
+            var isTry = until <= Now();
             var reply = await context.Call(left => AskUpgradeAsync(left, how, flow, cancellationToken), until - Now())
                 .ConfigureAwait(false);
             switch (reply.Outcome)
@@ -37,12 +39,16 @@ internal sealed partial class HeldLease
                     ThrowIfOver(tenure);
                     throw new LockRejectedException(Key, reply.Violation!);
                 case LockOutcome.Rejected:
-                case LockOutcome.Ended when until > Now():
+                case LockOutcome.Ended when !hasRepeatedTry:
                     // Either the lease has ended, or a new service instance does not know it yet. A renewal shows
                     // which.
                     await RenewAsync(tenure, cancellationToken).ConfigureAwait(false);
                     isSure = true;
+                    hasRepeatedTry = reply.Outcome == LockOutcome.Ended && isTry;
                     break;
+                case LockOutcome.Ended:
+                    ThrowIfOver(tenure);
+                    throw new LockUnavailableException(Key, "its upgrade ended twice before it was confirmed");
                 case LockOutcome.TimedOut when how.EndsWithATry && until > TimeSpan.Zero:
                     until = TimeSpan.Zero;
                     isSure = false;
