@@ -475,7 +475,8 @@ public sealed partial class LockMachine
         return holder;
     }
 
-    /// <summary>Grants the lock to the waiters that share the new holder's re-entrancy scope.</summary>
+    /// <summary>Grants the lock to the waiters that share the holder's re-entrancy scope. One that has disconnected
+    /// must call again first, because the holder's confirmation would confirm its hold too.</summary>
     private void AdmitSameScope()
     {
         if (_holders.Only is not { Scope.IsNone: false } holder)
@@ -490,7 +491,8 @@ public sealed partial class LockMachine
             {
                 Leave(waiter, AnswerKind.Ended, EndReason.Released);
             }
-            else if (waiter.Reenters(holder.Scope) && holder.Count < _limits.MaxHolds && MayAddHold(waiter.Request))
+            else if (!waiter.IsDisconnected && waiter.Reenters(holder.Scope) && holder.Count < _limits.MaxHolds
+                && MayAddHold(waiter.Request))
             {
                 _queue.Remove(waiter);
                 var to = new RenewalRequest(waiter.Call, default, Caller: waiter.Caller);

@@ -255,7 +255,8 @@ public sealed partial class LockMachine
         }
 
         var waitsForStore = _queue.Count > 0 && (AwaitsRestore || _store.IsFailing);
-        return _pause.Until > now || waitsForStore ? LockState.Paused : LockState.Free;
+        var mayBeProlonged = _holders.Count > 0 && _store.IsExtending;
+        return _pause.Until > now || waitsForStore || mayBeProlonged ? LockState.Paused : LockState.Free;
     }
 
     /// <summary>How long the oldest waiter has waited. It need not be first: a request that waited at another server is

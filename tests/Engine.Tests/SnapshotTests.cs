@@ -30,6 +30,22 @@ public class SnapshotTests
     }
 
     [Fact]
+    public void Lease_ThatRunsOutWhileItsExtensionIsInFlight_IsNotShownAsFree()
+    {
+        var rig = Rig.OnStore();
+        rig.Acquire(1);
+        rig.Placed();
+        rig.Advance(29);
+        rig.Renew(1);
+
+        rig.Freeze(2);
+
+        Assert.Equal(LockState.Paused, rig.Snapshot().State);
+        rig.Placed().Only(AnswerKind.Renewed);
+        Assert.Equal(LockState.Held, rig.Snapshot().State);
+    }
+
+    [Fact]
     public void Lease_ThatHasExpiredBeforeItsTimerFired_IsNotShown()
     {
         var rig = new Rig();

@@ -36,6 +36,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool Lists(LeaseId holder) =>
         Left.Lease?.Lease == holder || Left.Readers.Any(reader => reader.Lease == holder);
 
+    /// <summary>Whether the exported state includes a hold of the given request.</summary>
+    public bool Lists(RequestId request) => Left.Holds.Contains(request) || ReaderRequests.Contains(request);
+
     /// <summary>Whether the store may have a lease that the previous activation wrote for a waiter, but never granted.
     /// Only a load finds it, so a load is needed even if that waiter has given up since.</summary>
     public bool MayHaveLeftALease(TimeSpan now) => Left.Waiting.Any(request => now < At + request.Ttl);

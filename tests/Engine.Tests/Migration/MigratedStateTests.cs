@@ -21,6 +21,20 @@ public sealed class MigratedStateTests
         _rig.Acquire(3).Only(AnswerKind.Granted);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive, 1, true)]
+    [InlineData(LockMode.Shared, 1, true)]
+    [InlineData(LockMode.Exclusive, 2, false)]
+    public void Request_WhoseWaitEndsBeforeTheLoad_IsUnavailableIfItHoldsTheLock(
+        LockMode mode, int request, bool isHolder)
+    {
+        _rig.Acquire(1, mode: mode);
+        _rig.TakeOver(_rig.Leave());
+        Assert.Empty(_rig.Acquire(request, wait: 0.2, hold: 1, mode: mode));
+
+        _rig.Advance(0.3).Only(isHolder ? AnswerKind.Unavailable : AnswerKind.TimedOut);
+    }
+
     [Fact]
     public void Token_AfterTheStoreLostItsCounterAndTheClockWentBack_StillRises()
     {

@@ -88,6 +88,17 @@ public class UpgradeTests
         _rig.Take(3, limit: 3).Only(AnswerKind.Granted);
     }
 
+    /// <summary>A caller without a long poll would be told to wait, and learn of the refusal only later.</summary>
+    [Fact]
+    public void Upgrade_OfARevokedLease_IsRejectedInItsFirstCall()
+    {
+        var revoked = Upgradeable(1);
+        _rig.Revoke();
+        Upgradeable(2);
+
+        _rig.Acquire(3, wait: 60, hold: 0, mode: LockMode.Upgradeable, raises: revoked.Lease).Only(AnswerKind.Rejected);
+    }
+
     private Answer Upgradeable(int request) =>
         _rig.Acquire(request, mode: LockMode.Upgradeable).Only(AnswerKind.Granted);
 }
