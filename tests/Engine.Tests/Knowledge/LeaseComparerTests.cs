@@ -6,6 +6,10 @@ namespace LockActors.Engine.Tests;
 /// the fencing token 100, which is also its fencing counter.</summary>
 public sealed class LeaseComparerTests
 {
+    private const uint Service = 1;
+
+    private static readonly LeaseId Group = Some.Lease(1).NewGroup(Service, hasPermits: false);
+
     private static readonly RestoredLease Stored =
         new() { Lease = Some.Lease(1), Token = new(100), Left = TimeSpan.FromSeconds(10) };
 
@@ -55,15 +59,95 @@ public sealed class LeaseComparerTests
     public void Scope_HasOtherHolds_IfItsStoredLeaseHasALaterTokenAndTimeLeft(long token, int left, bool hasOthers)
     {
         var found = Stored with { Token = new(token), Left = TimeSpan.FromSeconds(left) };
-        var comparer = new LeaseComparer(Loaded(isInherited: false), [found], found.Token, StoreCallPurpose.None)
-        {
-            Service = 1,
-            Store = new(),
-            Ended = null,
-        };
+        var comparer = Compare(Loaded(isInherited: false), found);
 
         Assert.Equal(hasOthers, comparer.OfExclusive(hasScope: true).Kind == EvidenceKind.OtherHolds);
     }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void Extension_ThatIsRefusedForNoVisibleReason_IsRetriedTwice(int refusals, bool isRetried)
+    {
+        var found = Stored with { Lease = Group };
+
+        var evidence = Compare(Granted(Group), found, StoreCallPurpose.Renew, refusals).OfShared(recorder: null);
+
+        Assert.Equal(isRetried ? EvidenceKind.ObstacleGone : EvidenceKind.GoneAtExtension, evidence.Kind);
+    }
+
+    [Theory]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(false, false, true)]
+    public void Upgrade_ThatIsStored_SucceedsTheReadLock_UnlessItsUndoingIsStillToBeWritten(
+        bool isBeingUndone, bool wasExtensionRefused, bool isSuccessor)
+    {
+        var upgrade = Stored with { Lease = Some.Lease(2).In(Group, permits: 2) };
+        var lease = Granted(Group);
+        lease.Former = isBeingUndone ? upgrade.Lease : default;
+        var comparer = Compare(lease, upgrade, wasExtensionRefused ? StoreCallPurpose.Renew : StoreCallPurpose.None);
+
+        Assert.Equal(isSuccessor, comparer.OfShared(recorder: null).Kind == EvidenceKind.Successor);
+    }
+
+    [Theory]
+    [InlineData(true, 100, false)]
+    [InlineData(true, 101, true)]
+    [InlineData(false, 101, false)]
+    public void SharedLease_WithALaterToken_SucceedsOnlyOneThatIsNotClaimed(
+        bool isRecovered, long token, bool isSuccessor)
+    {
+        var found = Stored with { Lease = Group };
+        var lease = isRecovered ? new(found, found.Token, LockLimits.Default, default, default) : Granted(Group);
+
+        var evidence = Compare(lease, found with { Token = new(token) }).OfShared(recorder: null);
+
+        Assert.Equal(isSuccessor, evidence.Kind == EvidenceKind.Successor);
+    }
+
+    [Theory]
+    [InlineData(5, false)]
+    [InlineData(6, true)]
+    public void SharedLease_UnderTheSameId_IsASuccessorIfItsJournalIsLater(long version, bool isSuccessor)
+    {
+        var recorder = new HolderRecorder();
+        recorder.OnLoaded(version: 5);
+        var commit = new JournalCommit { Lease = Group, Version = version };
+        var found = Stored with { Lease = Group, Journal = StoredJournal.WithoutHolders(commit, Stored.Left) };
+
+        Assert.Equal(isSuccessor, Compare(Granted(Group), found).OfShared(recorder).Kind == EvidenceKind.Successor);
+    }
+
+    [Theory]
+    [InlineData(99, true, Service, true)]
+    [InlineData(100, true, Service, false)]
+    [InlineData(99, true, Service + 1, false)]
+    [InlineData(99, false, Service, false)]
+    public void Restore_OfAnUpgrade_RemovesOnlyItsOwnEarlierReadLock(
+        long token, bool isShared, uint service, bool isOutdated)
+    {
+        var group = Some.Lease(1).NewGroup(service, hasPermits: false);
+        var lease = Granted(Some.Lease(2).In(group, permits: 2));
+        lease.On(LeaseEvent.DataLost);
+        var found = Stored with { Lease = isShared ? group : Some.Lease(3).In(group, permits: 2), Token = new(token) };
+
+        var evidence = Compare(lease, found, StoreCallPurpose.Renew).OfExclusive(hasScope: false);
+
+        Assert.Equal(isOutdated ? EvidenceKind.OutdatedLease : EvidenceKind.GoneAtExtension, evidence.Kind);
+    }
+
+    private static LeaseComparer Compare(
+        Lease lease, RestoredLease found, StoreCallPurpose refused = StoreCallPurpose.None, int refusals = 0) =>
+        new(lease, [found], found.Token, refused)
+        {
+            Service = Service,
+            Store = new() { Refusals = refusals },
+            Ended = null,
+        };
+
+    private static Lease Granted(LeaseId id) =>
+        new(new() { Lease = id, Token = Stored.Token, TokenBlock = 1 }, isPrivate: false, default, default);
 
     private static Lease Loaded(bool isInherited)
     {
