@@ -20,12 +20,15 @@ public sealed class SimulationProcess : IDisposable
     }
 
     /// <summary>Runs seeds that may fail.</summary>
-    public async Task<(bool HasPassed, string Report)> TryRunAsync(string arguments)
+    /// <param name="timeLimit">Kills the process, because a seed with an endless loop cannot be cancelled.</param>
+    public async Task<(bool HasPassed, string Report)> TryRunAsync(
+        string arguments, CancellationToken timeLimit = default)
     {
         var process = _process ??= Start();
         await process.StandardInput.WriteLineAsync(arguments);
+        await using var watchdog = timeLimit.Register(process.Kill);
         var report = new StringBuilder();
-        while (await process.StandardOutput.ReadLineAsync() is { } line)
+        while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
         {
             if (line is Program.Passed or Program.Failed)
             {
@@ -35,7 +38,7 @@ public sealed class SimulationProcess : IDisposable
             report.AppendLine(line);
         }
 
-        report.Append(await _errors);
+        report.Append(timeLimit.IsCancellationRequested ? "The seeds did not end in time." : await _errors);
         Dispose();
         return (false, $"{report}");
     }

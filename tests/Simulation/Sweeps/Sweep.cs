@@ -14,6 +14,9 @@ internal sealed class Sweep(Seeds swarm)
     /// <summary>How many failing seeds of each rule are shrunk. One takes some dozen runs.</summary>
     private const int ShrunkSeeds = 2;
 
+    /// <summary>How long one command may take before it counts as hanging. It usually takes seconds.</summary>
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
+
     /// <summary>The commands that run the seeds.</summary>
     public IEnumerable<(string Simulation, string Command)> Commands
     {
@@ -69,6 +72,12 @@ internal sealed class Sweep(Seeds swarm)
         }
     }
 
+    private static async Task<(bool HasPassed, string Report)> RunInTimeAsync(SimulationProcess process, string command)
+    {
+        using var timeLimit = new CancellationTokenSource(TimeLimit, TimeProvider.System);
+        return await process.TryRunAsync(command, timeLimit.Token);
+    }
+
     private static Task RunOnAllAsync<T>(
         SimulationProcess[] processes, IEnumerable<T> work, Func<SimulationProcess, T, Task> run)
     {
@@ -93,12 +102,12 @@ internal sealed class Sweep(Seeds swarm)
             Console.WriteLine($"Running seeds {swarm} of the swarm in {processes.Length} processes.");
             await RunOnAllAsync(processes, Commands, async (process, next) =>
             {
-                var (hasPassed, output) = await process.TryRunAsync(next.Command);
+                var (hasPassed, output) = await RunInTimeAsync(process, next.Command);
                 report.Add(next.Simulation, next.Command, hasPassed, output);
             });
             var elapsed = TimeProvider.System.GetElapsedTime(began);
             await RunOnAllAsync(processes, report.FirstSeedsOfEachRule(ShrunkSeeds), async (process, seed) =>
-                report.AddSmallestRuns(seed, (await process.TryRunAsync($"shrink {seed}")).Report));
+                report.AddSmallestRuns(seed, (await RunInTimeAsync(process, $"shrink {seed}")).Report));
             report.Print(elapsed);
             return report.HasFindings ? 1 : 0;
         }

@@ -66,6 +66,19 @@ public sealed class SweepTests
         Assert.Contains(output, $"{printed}");
     }
 
+    [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Seeds_ThatDoNotEndInTime_FailAndLetTheNextOnesRun()
+    {
+        using var process = new SimulationProcess();
+
+        var (hasPassed, report) = await process.TryRunAsync("1-1000000", new(canceled: true));
+
+        Assert.False(hasPassed);
+        Assert.EndsWith("did not end in time.", report);
+        Assert.Contains("2 runs, 0 failed", await process.RunAsync("1-2"));
+    }
+
     /// <summary>Seed 541 has one of the known findings of <see cref="Swarm.SwarmTests"/>.</summary>
     [Theory]
     [InlineData("1", 0, "swarm: 2 seeds, 0 failed")]
