@@ -103,11 +103,17 @@ internal sealed class GrantRules(World world, History history)
     private void CheckMinHolds(Claim grant)
     {
         foreach (var kept in history.Claims.Where(other => other is { State: ClaimState.Released, Reader: null }
-            && Now < other.AskedAt + (other.Options.MinHold * 0.98) && grant.ConflictsWith(other)))
+            && Now < EarliestGrantOf(other) + (other.Options.MinHold * 0.98) && grant.ConflictsWith(other)))
         {
             Report(Rule.MinHold, grant, kept, $"{grant} was granted within the MinHold of {kept}");
         }
     }
+
+    /// <summary>The earliest time at which the store can have granted a lock. A fault may delay the answer by any time.
+    /// </summary>
+    private TimeSpan EarliestGrantOf(Claim claim) => world.Faults.During(claim.AskedAt, claim.AnsweredAt) is []
+        ? TimeMath.Later(claim.AskedAt, claim.AnsweredAt - History.Lag)
+        : claim.AskedAt;
 
     private void CheckToken(Claim grant)
     {
