@@ -123,7 +123,7 @@ test_project() { # PROJECT FILTER [OPTION...]
 report_left_out() {
   [[ -n $short ]] || return 0
   echo "These were the quick tests. ./test.sh --all adds the browser, PostgreSQL, the packages, the chaos tests,"
-  echo "and the slower tests of processes, Redis failovers, stores and the simulation."
+  echo "the architecture tests, and the slower tests of processes, Redis failovers, stores and the simulation."
 }
 
 # Only a notice, because a busy machine makes any test slow.

@@ -1,12 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using LockActors.TestKit;
 using YamlDotNet.RepresentationModel;
 
 namespace LockActors.Architecture.Tests;
 
 /// <summary>The files to deploy with say what docs/operate/SERVER.md promises of them.</summary>
-[Trait(TestLength.Name, TestLength.Medium)]
 public sealed partial class DeploymentFilesTests
 {
     private static readonly string[] Manifests =

@@ -1,11 +1,9 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using LockActors.TestKit;
 
 namespace LockActors.Architecture.Tests;
 
 /// <summary>The dashboard and the alerts ask for metrics that silos have.</summary>
-[Trait(TestLength.Name, TestLength.Medium)]
 public sealed partial class MonitoringTests
 {
     private const string Dashboard = "deploy/monitoring/grafana.json";

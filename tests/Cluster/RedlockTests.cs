@@ -3,6 +3,7 @@ using LockActors.TestKit;
 namespace LockActors.Cluster;
 
 /// <summary>Silos that keep their leases on a Redlock quorum shut down and are killed.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RedlockTests(RedlockTests.RedlockCluster cluster)
     : ClusterTestBase(cluster), IClassFixture<RedlockTests.RedlockCluster>
 {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using LockActors.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -8,6 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace LockActors.Cli.Tests;
 
 /// <summary>Addresses at which something else than a lock server answers, or a lock server that speaks HTTPS.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class UnexpectedResponseTests
 {
     private const string Lease = "0123456789abcdef0123456789abcdef";

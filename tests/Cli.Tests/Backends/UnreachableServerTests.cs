@@ -49,6 +49,7 @@ public sealed class UnreachableServerTests
     [Theory]
     [InlineData("acquire|k|--wait|30s")]
     [InlineData("run|k|--wait|30s|--|true")]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Wait_ThatEndsWithoutAServer_IsNoServerWithItsCause(string line)
     {
         var waiting = Called.Begin(Address, line.Split('|'), _clock);

@@ -17,6 +17,7 @@ public sealed class CatchUpTests : JobTestBase
     [RedisTheory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Occurrence_ThatRanBeforeRedisLostItsData_DoesNotRunAgain(int masters)
     {
         var servers = await Task.WhenAll(Enumerable.Range(0, masters).Select(static _ => RedisServer.StartAsync()));

@@ -69,6 +69,7 @@ public sealed class CronScheduleTests
     });
 
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public void QuarterHourlyJob_InEveryZone_HasNoGapAndNoRepeat() => Assert.All(Changes, static change =>
     {
         var due = Around(change.Day, new CronSchedule("*/15 * * * *", change.Zone).After);

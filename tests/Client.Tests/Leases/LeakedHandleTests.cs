@@ -76,6 +76,7 @@ public class LeakedHandleTests : HandleTestBase
     }
 
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public void Handle_ThatIsStillThere_IsKept()
     {
         var handle = TakeCollectable();

@@ -50,6 +50,7 @@ public sealed class GrainOrderTests : IAsyncLifetime
 
     /// <summary>The holder has one of its silo's 32 slots.</summary>
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Grains_BeyondTheSlotsOfTheirSilo_AreCountedAndServedInOrder()
     {
         var (grains, queued) = (40, 31);

@@ -7,6 +7,7 @@ namespace LockActors.Grains.Tests;
 
 [Collection(nameof(LongWaitTraceTests))]
 [CollectionDefinition(nameof(LongWaitTraceTests), DisableParallelization = true)]
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class LongWaitTraceTests
 {
     private const string Key = "leader";

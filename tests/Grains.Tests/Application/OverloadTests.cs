@@ -101,6 +101,7 @@ public sealed class OverloadTests
     /// <summary>An overloaded silo grants the first call too late for its client, and turns the later ones away.
     /// </summary>
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Acquire_ThatIsRefusedAfterAnUnansweredCall_LeavesNoLease()
     {
         var wait = TimeSpan.FromSeconds(1);

@@ -17,6 +17,7 @@ public sealed class StoppingSiloTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Waiters_OnASiloThatStops_GetTheLockWithoutWaitingForTheirNextPoll(int siloOfTheLock)
     {
         await using var cluster = await ApplicationCluster.StartAsync([true, true]);

@@ -10,6 +10,7 @@ using NSubstitute;
 namespace LockActors.Grains.Tests;
 
 /// <summary>What silos of earlier releases send and answer. A call filter makes a silo answer as they do.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class EarlierSiloTests
 {
     [Fact]

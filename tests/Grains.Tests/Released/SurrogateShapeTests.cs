@@ -1,4 +1,5 @@
 using LockActors.Client;
+using LockActors.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Orleans.Serialization.Configuration;
@@ -7,6 +8,7 @@ using static LockActors.Grains.Tests.OwnSurrogates;
 namespace LockActors.Grains.Tests;
 
 /// <summary>An application's own converter meets what release 0.5 wrote without it.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class SurrogateShapeTests : IDisposable
 {
     private static readonly FencingToken Recent = new(1_798_594_062_123_457);

@@ -8,6 +8,7 @@ using static LockActors.Grains.Tests.Shutdown.ShutdownCluster;
 namespace LockActors.Grains.Tests.Shutdown;
 
 /// <summary>The last silo stops while its grains acquire.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class LastSiloWaiterTests
 {
     private readonly ShutdownCluster _cluster = new();

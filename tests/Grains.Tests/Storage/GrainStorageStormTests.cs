@@ -10,6 +10,7 @@ namespace LockActors.Grains.Tests;
 /// minutes.</remarks>
 [CollectionDefinition(nameof(GrainStorageStormTests), DisableParallelization = true)]
 [Collection(nameof(GrainStorageStormTests))]
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class GrainStorageStormTests
 {
     private const int Steps = 60;

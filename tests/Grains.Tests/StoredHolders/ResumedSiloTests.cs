@@ -5,6 +5,7 @@ using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 namespace LockActors.Grains.Tests.StoredHolders;
 
 /// <summary>A silo that has resumed and its standby both serve a lock for a moment.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ResumedSiloTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

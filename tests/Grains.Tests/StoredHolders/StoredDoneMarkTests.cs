@@ -5,6 +5,7 @@ using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 namespace LockActors.Grains.Tests.StoredHolders;
 
 /// <summary>Every built-in store records that the holder of an exclusive lease is done.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StoredDoneMarkTests
 {
     public static TheoryData<StoreKind, bool> StoresWithAndWithoutScope

@@ -6,6 +6,7 @@ using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 namespace LockActors.Grains.Tests.StoredHolders;
 
 /// <summary>Every built-in store keeps the holds of a re-entrancy scope.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StoredScopeTests
 {
     private readonly LockRequest _outer = Exclusive() with { ReentrancyScope = ReentrancyScope.New() };

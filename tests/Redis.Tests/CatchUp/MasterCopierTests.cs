@@ -66,6 +66,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     [RedisTheory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Copy_OfALeaseOnOneSource_BlocksTheLockWithoutRevivingTheLease(int source)
     {
         await StartAsync();
@@ -111,6 +112,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     [RedisTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Copy_AfterAnotherHasRaisedTheCountersAndDied_StillDropsTheKeptLease(bool isHeld)
     {
         await StartAsync();
@@ -263,6 +265,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     [RedisTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Copy_BesideANewVoteOnTheTarget_NeverReplacesIt(bool sourcesHaveLease)
     {
         await StartAsync();
@@ -286,6 +289,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     [RedisTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Copy_OfALeaseThatEndsBetweenReadAndWrite_DoesNotReviveIt(bool isRevoked)
     {
         await StartAsync();
@@ -444,6 +448,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     [InlineData(0, nameof(ICatchUpMaster.AdmitAsync))]
     [InlineData(1, nameof(ICatchUpMaster.ScanLocksAsync))]
     [InlineData(2, nameof(ICatchUpMaster.ReadLocksAsync))]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Copy_WhileOneOfThreeMastersRestarts_AdmitsNothing(int master, string step)
     {
         await StartAsync();
@@ -463,6 +468,7 @@ public sealed class MasterCopierTests : IAsyncLifetime
     [RedisTheory]
     [InlineData(1, true)]
     [InlineData(2, false)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Copy_OnFiveMasters_NeedsThreeSources(int failing, bool isAdmitted)
     {
         await StartAsync(masters: 5);

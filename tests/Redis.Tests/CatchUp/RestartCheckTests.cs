@@ -17,6 +17,7 @@ public sealed class RestartCheckTests
     [InlineData(false, new[] { 8, 8, 0 }, "lacks")]
     [InlineData(false, new[] { 0, 0, 8 }, null)]
     [InlineData(false, new[] { 60, 60, 0 }, null)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task WhyNoRestart_ComparesTheKeysOfAllMasters(bool isOwn, int[] minutes, string? reason)
     {
         await using var rig = await QuorumRig.StartAsync(minutes.Length);

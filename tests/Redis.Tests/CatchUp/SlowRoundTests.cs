@@ -8,6 +8,7 @@ namespace LockActors.Redis.Tests;
 
 /// <summary>One master answers a round at once, and another only after a restarted master could have caught up.
 /// </summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class SlowRoundTests
 {
     private const string Key = "slow";

@@ -7,6 +7,7 @@ using static LockActors.Redis.VoterStatus;
 namespace LockActors.Redis.Tests;
 
 /// <summary>A recently restarted master gets grants and renewals, but its vote for them does not count.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class YoungMasterWriteTests
 {
     private const string Key = "young";

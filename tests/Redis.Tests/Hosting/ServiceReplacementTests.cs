@@ -11,6 +11,7 @@ namespace LockActors.Redis.Tests;
 public sealed class ServiceReplacementTests
 {
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Acquire_OnAFakeClockAndANewRedis_IsGrantedAfterTheGracePeriod()
     {
         await using var redis = await RedisServer.StartAsync(new() { MayHaveForgotten = true });

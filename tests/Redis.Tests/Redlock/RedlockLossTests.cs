@@ -4,6 +4,7 @@ using LockActors.TestKit;
 namespace LockActors.Redis.Tests;
 
 /// <summary>A renewal finds its lease on fewer than a majority of the masters.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class RedlockLossTests
 {
     private const string Key = "loss";
@@ -16,7 +17,6 @@ public sealed class RedlockLossTests
     [InlineData(LockMode.Exclusive)]
     [InlineData(LockMode.Shared)]
     [InlineData(LockMode.Semaphore)]
-    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Lease_WhoseMajorityEndedInARestart_StillExcludesOthers(LockMode mode)
     {
         await using var rig = await RedisRig.StartBehindPathsAsync(3);

@@ -93,6 +93,7 @@ public sealed class RedlockTests
     }
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Tokens_AcrossDifferentMajorities_NeverGoBack()
     {
         await using var rig = await RedisRig.StartAsync(3);

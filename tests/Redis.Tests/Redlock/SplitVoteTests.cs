@@ -6,6 +6,7 @@ using StackExchange.Redis;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Redlock rounds that no client wins, and how they differ from rounds that are lost to a holder.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class SplitVoteTests
 {
     private const string Key = "split";

@@ -6,6 +6,7 @@ using static LockActors.Redis.VoterStatus;
 namespace LockActors.Redis.Tests;
 
 /// <summary>Questions about all masters, or about any, where only some of them qualify.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class UnequalMastersTests
 {
     [RedisTheory]

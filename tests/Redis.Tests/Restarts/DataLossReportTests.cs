@@ -69,6 +69,7 @@ public sealed class DataLossReportTests
     }
 
     [RedisFact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Extension_ThatIsAnnounced_StopsTheGrantsOfAllProcesses()
     {
         await using var rig = await RedisRig.StartAsync();

@@ -111,6 +111,7 @@ public sealed class FailoverTests : FailoverTestBase
     [RedisTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Master_ThatWasDemotedWhileTheProcessWasIdle_DoesNotFailItsNextGrant(bool namesBoth)
     {
         var store = (RedisLeaseStore)Rig.Store(options => Over(options, 0, namesBoth ? Pair.EndPoints : null));
@@ -130,6 +131,7 @@ public sealed class FailoverTests : FailoverTestBase
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Replica_ThatIsPromotedBesideItsMaster_StopsTheGrants(bool isIdle, bool forbidsMarker)
     {
         if (forbidsMarker)

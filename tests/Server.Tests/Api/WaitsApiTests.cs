@@ -62,6 +62,7 @@ public sealed class WaitsApiTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [MemberData(nameof(BadFields))]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Report_WithABadField_IsRefusedByNameAndCountsNothing(string json, string field, string limit)
     {
         await StartAsync();

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using LockActors.Server.Tests.Security;
+using LockActors.TestKit;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
@@ -10,6 +11,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace LockActors.Server.Tests.Embedding;
 
 /// <summary>A policy that an application puts on the lock server judges the application's own user.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ApplicationPolicyTests
 {
     private const string Ready = "/locks/health/ready";

@@ -187,6 +187,7 @@ public sealed class SignInTests
     [InlineData("Origin", "null")]
     [InlineData("Sec-Fetch-Site", "cross-site")]
     [InlineData("Sec-Fetch-Site", "same-site")]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task OtherSite_ChangesNothingWithACookie_EvenIfItsOriginIsAllowed(string header, string value)
     {
         await using var app = await LoginApp.StartAsync(

@@ -12,6 +12,7 @@ using Orleans.Configuration;
 namespace LockActors.Server.Tests.Embedding;
 
 /// <summary>A lock server's hosted service does not change when the application's services stop.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class StopOrderTests
 {
     [Fact]

@@ -98,6 +98,7 @@ public sealed class ApiKeyTests
 
     [Theory]
     [MemberData(nameof(Routes))]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Route_OfAForeignPrefix_IsRefused(
         string method, string path, string? body, ApiRole role, int status)
     {

@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace LockActors.Server.Tests.Security;
 
 /// <summary>Lock keys that are almost within a tenant's prefix.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class TenantBoundaryTests : IAsyncLifetime, IDisposable
 {
     private readonly SimClock _clock = new();

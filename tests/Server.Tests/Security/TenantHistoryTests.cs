@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace LockActors.Server.Tests.Security;
 
 /// <summary>The contention history for API keys whose prefixes lie within a variable of their key families.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class TenantHistoryTests : IAsyncLifetime
 {
     private readonly SimClock _clock = new();

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace LockActors.Silo.Tests;
 
 /// <summary>A graceful stop logs no warnings.</summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class GracefulShutdownLogTests : IDisposable
 {
     /// <summary>Stands in for a silo. After SIGTERM it runs until a file named after its port exists.</summary>
@@ -30,7 +31,6 @@ public sealed class GracefulShutdownLogTests : IDisposable
     /// <summary>Silos that stop together would hand their locks to each other.</summary>
     [Fact]
     [UnsupportedOSPlatform("windows")]
-    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Stop_OfTheClusterScript_DrainsOneSiloAtATime()
     {
         var runtime = Path.Combine(_programs.FullName, "dotnet");

@@ -4,6 +4,7 @@ namespace LockActors.Simulation.CatchingUp;
 
 /// <summary>The simulation proves something about the product only while its Redis behaves like the Lua scripts.
 /// </summary>
+[Trait(TestLength.Name, TestLength.Medium)]
 public sealed class ScriptModelTests
 {
     private const int StepsPerSeed = 40;

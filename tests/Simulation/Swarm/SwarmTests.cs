@@ -41,6 +41,15 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("6899337 --only Upgrades,Caching,Revokes")]
+    [InlineData(
+        "6908676 --only ProtocolCallers,SharedScopes,Caching,Cancellations,SecondSilo,Deactivations,StoreTimeouts")]
+    [InlineData(
+        "6909295 --only GrainCallers,HttpCallers,NestedScopes,SharedScopes,Handoffs,Cancellations,ThirdSilo,"
+        + "LoadBeforeWrite,SiloPauses")]
+    [InlineData(
+        "6904745 --only NestedScopes,SharedScopes,Handoffs,Queries,SecondSilo,ThirdSilo,FourthSilo,WebSilo,"
+        + "TenantFilter,StoreStalls,LateMessages,AnyActivation")]
     [InlineData("8213541 --only NestedScopes,SecondSilo,Deactivations,SiloCuts,FaultsAfterRecovery")]
     [InlineData(
         "8114018 --only HttpCallers,ProtocolCallers,Permits,SavedLocks,SecondSilo,ThirdSilo,StoreCuts,LateMessages,"
@@ -57,6 +66,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Shrink_OfAFailingSeed_PrintsARunInWhichTheFindingNeedsEverySwitch()
     {
         var (seed, rule) = KnownFindings[0];

@@ -1,0 +1,3 @@
+using LockActors.TestKit;
+
+[assembly: AssemblyTrait(TestLength.Name, TestLength.Medium)]
