@@ -21,6 +21,17 @@ public sealed class LeaseComparerTests
     public void MissingLease_HasEnded_IfTheCounterShowsIt(bool isInherited, long fence, bool hasEnded) =>
         Assert.Equal(hasEnded, LeaseComparer.OfMissing(Loaded(isInherited), new(fence)).ShowsEnd);
 
+    /// <summary>A store that has the counter of the claim has not lost the lease that the claim has extended.</summary>
+    [Fact]
+    public void InheritedLease_ThatIsMissingBesideTheCounterOfItsUnansweredClaim_HasEnded()
+    {
+        var lease = Loaded(isInherited: true);
+        lease.OnMayBeExtended(lease.Verification() with { Fence = new(101) });
+
+        Assert.Equal(101, lease.StoredFence);
+        Assert.True(LeaseComparer.OfMissing(lease, new(101)).ShowsEnd);
+    }
+
     [Theory]
     [InlineData(StoreRefusalKind.HeldByOther, 0, true)]
     [InlineData(StoreRefusalKind.HeldByOther, 99, false)]
