@@ -15,8 +15,8 @@ public enum LockState
     /// <summary>A client outside this service holds the lock's key in the lease store.</summary>
     HeldOutside = 3,
 
-    /// <summary>Granting is paused after a lease expired (lock delay), or because the lease store did not
-    /// respond.</summary>
+    /// <summary>Granting is paused after a lease expired (lock delay), or because the lease store has not
+    /// answered yet.</summary>
     Paused = 4,
 
     /// <summary>The lock's key in the lease store has a longer TTL than this service ever sets, because the Redis clock
