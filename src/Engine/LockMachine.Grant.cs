@@ -526,7 +526,8 @@ public sealed partial class LockMachine
     private void GrantHeld(in RenewalRequest asked, Holder holder, bool mayBeOutdated)
     {
         var isFirstReentry = holder.Count > 1 && !_lease.IsReentered;
-        var mustCheck = MustAskStore(Assertion.HolderIsUnchanged) || (ConsultsStore && Now >= UncheckedJoinsUntil);
+        var mustCheck = MustAskStore(Assertion.HolderIsUnchanged)
+            || (ConsultsStore && Now >= _lease.CountedFrom + PollInterval);
         if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && mustCheck))
         {
             _renewals.Add(asked);

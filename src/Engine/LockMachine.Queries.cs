@@ -255,7 +255,7 @@ public sealed partial class LockMachine
         }
 
         var waitsForStore = _queue.Count > 0 && (AwaitsRestore || _store.IsFailing);
-        var mayBeProlonged = _holders.Count > 0 && _store.IsExtending;
+        var mayBeProlonged = _holders.Count > 0 && (_store.IsExtending || _store.IsFailing);
         return _pause.Until > now || waitsForStore || mayBeProlonged ? LockState.Paused : LockState.Free;
     }
 

@@ -46,6 +46,20 @@ public class SnapshotTests
     }
 
     [Fact]
+    public void Lease_ThatRunsOutAfterItsExtensionHasFailed_IsNotShownAsFree()
+    {
+        var rig = Rig.OnStore();
+        rig.Acquire(1);
+        rig.Placed();
+        rig.Renew(1);
+        rig.Failed();
+
+        rig.Freeze(31);
+
+        Assert.Equal(LockState.Paused, rig.Snapshot().State);
+    }
+
+    [Fact]
     public void Lease_ThatHasExpiredBeforeItsTimerFired_IsNotShown()
     {
         var rig = new Rig();

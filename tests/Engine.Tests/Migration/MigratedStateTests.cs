@@ -36,6 +36,20 @@ public sealed class MigratedStateTests
     }
 
     [Fact]
+    public void Holder_ThatRepeatsItsRequestAfterItWasUnavailable_GetsItsGrantOnceTheKeyIsLoaded()
+    {
+        _rig.Acquire(1);
+        var left = _rig.Leave();
+        _rig.TakeOver(left);
+        _rig.Acquire(1, wait: 0.2, hold: 1, lease: 2);
+        _rig.Advance(0.3).Only(AnswerKind.Unavailable);
+
+        Assert.Empty(_rig.Acquire(1, wait: 0.2, hold: 1, lease: 3));
+
+        _rig.Load(left.Lease, left.Fence.Value).Only(AnswerKind.Granted);
+    }
+
+    [Fact]
     public void Token_AfterTheStoreLostItsCounterAndTheClockWentBack_StillRises()
     {
         var first = _rig.Acquire(1).Only(AnswerKind.Granted);

@@ -71,8 +71,8 @@ public sealed class UncheckedJoinTests
     [Theory]
     [InlineData(true, 0.049, true)]
     [InlineData(true, 0.05, false)]
-    [InlineData(false, 0.499, true)]
-    [InlineData(false, 0.5, false)]
+    [InlineData(false, 0.049, true)]
+    [InlineData(false, 0.05, false)]
     public void Scope_InThisProcess_ReentersWithoutAStoreCallOnlyBriefly(bool sharesReaders, double after, bool enters)
     {
         var rig = HoldTwiceFor(after, sharesReaders);

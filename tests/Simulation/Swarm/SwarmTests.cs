@@ -41,6 +41,11 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("27112702 --only DirectCallers,NestedScopes,Revokes")]
+    [InlineData("27095911 --only ProtocolCallers,Upgrades,ThirdSilo,Deactivations,StoreStalls,CoincidingFaults")]
+    [InlineData(
+        "27110793 --only ProtocolCallers,Permits,SavedLocks,Cancellations,Queries,ShortTtls,SecondSilo,ThirdSilo,"
+        + "LoadBeforeWrite,SiloPauses,LateMessages")]
     [InlineData("6899337 --only Upgrades,Caching,Revokes")]
     [InlineData(
         "6908676 --only ProtocolCallers,SharedScopes,Caching,Cancellations,SecondSilo,Deactivations,StoreTimeouts")]
