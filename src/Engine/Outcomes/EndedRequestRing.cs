@@ -46,12 +46,12 @@ internal struct EndedRequestRing()
         return null;
     }
 
-    /// <summary>Removes a lease id from all entries.</summary>
+    /// <summary>Forgets that a lease has ended.</summary>
     public readonly void Forget(LeaseId lease)
     {
         foreach (ref var entry in _entries.AsSpan())
         {
-            entry = entry.Lease == lease ? entry with { Lease = default } : entry;
+            entry = entry.Reopen(lease);
         }
     }
 

@@ -83,7 +83,7 @@ internal sealed class EndedRequests
     public void Reopen(LeaseId lease)
     {
         LastLease = LastLease == lease ? default : LastLease;
-        _released = _released.Lease == lease ? _released with { Lease = default } : _released;
+        _released = _released.Reopen(lease);
         _releasedEarlier.Forget(lease);
         _ring.Forget(lease);
     }

@@ -223,8 +223,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         !stored.IsAfter(known) || (IsGranter && !_hasWithdrawn && !stored.MayFollowReentrySince(known));
 
     private bool HasEndedHere(RequestId request, EndedRequests? outcomes) =>
-        HasEnded(request) || _endedEarlier.Contains(request)
-        || HolderRecorder.IsFinal(outcomes?.ReasonOf(request) ?? EndReason.None);
+        HasEnded(request) || _endedEarlier.Contains(request) || outcomes?.Find(request)?.EndsHoldOf(lease) == true;
 
     /// <summary>Takes the oldest ended holds out of the journal.</summary>
     private void RetireEnded(int count)

@@ -51,6 +51,14 @@ public class MigrationStateTests
     }
 
     [Fact]
+    public void HoldOfALeaseThatGoesOn_ComesBackWithThatLease()
+    {
+        var ended = new EndedRequest(Some.Request(3), default, EndReason.Released) { RemainingLease = Some.Lease(1) };
+
+        Assert.Equal([ended], Read(LeftKeyJson.ToBytes(Full with { Ended = [ended] })).Ended);
+    }
+
+    [Fact]
     public void RecoveredLease_ComesBackAsRecovered() =>
         Assert.True(Read(LeftKeyJson.ToBytes(Full with { IsRecovered = true })).IsRecovered);
 
