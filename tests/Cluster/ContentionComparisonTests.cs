@@ -40,7 +40,13 @@ public sealed class ContentionComparisonTests(ContentionCluster shared, ITestOut
         _callers.Add(CallerTally.InClient($"{_letter}/orleans", (await _cluster.ConnectAsync()).Locks));
         _callers.Add(CallerTally.InClient($"{_letter}/http", new(_services[0])));
 
-        // The callers' own times would include the compilation of cold code, or the grace period of Redis.
+        // The callers' own times would include the compilation of cold code, or the grace period of Redis. After a
+        // silo's crash and a data loss, that lasts until the leases of HoldOnVictimAsync have expired.
+        await Poll.UntilAsync(
+            async () => (await _services[0].AcquireAsync(
+                $"warm/{_letter}", new() { Id = RequestId.New(), Ttl = Brief, Wait = Brief })).IsGranted,
+            () => $"the end of the grace period; {_cluster.Tails}",
+            2 * SupervisedSilo.Patience);
         await Task.WhenAll(_callers.SelectMany(static callers => Enumerable.Range(0, 12).Select(
             n => callers.CallUncountedAsync(new($"warm/{n % 4}", TimeSpan.FromMinutes(1))))));
     }
