@@ -124,8 +124,13 @@ public sealed class RedisSentinel : IAsyncDisposable
         async Task<bool> IsReplicatedAsync()
         {
             await (meanwhile?.Invoke() ?? Task.CompletedTask);
-            return (await Ask.SentinelReplicasAsync(Service)).Any(
+            var isKnown = (await Ask.SentinelReplicasAsync(Service)).Any(
                 static replica => replica.Contains(new("master-link-status", "ok")));
+
+            // Sentinel may report the state from before the restart, and would then promote an empty server.
+            var master = await MasterAsync();
+            return isKnown && (await _servers.First(server => server != master).AskAsync("INFO replication"))
+                .Contains("master_link_status:up", StringComparison.Ordinal);
         }
     }
 
