@@ -16,8 +16,10 @@ internal readonly record struct CallArrival(long Now, bool FollowsPause)
     /// <summary>A longer delay has no further effect. Clocks can differ by more than a duration can hold.</summary>
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether a call has taken too long to arrive.</summary>
-    public bool IsOverdue(AcquireCall call) => DelayOf(call) > LockRequest.OverdueAfter;
+    /// <summary>Whether a call may have taken too long to arrive. The time in a proxied call is when its server has
+    /// read the request, which may have waited in a socket throughout a pause of this process.</summary>
+    public bool IsOverdue(AcquireCall call) =>
+        DelayOf(call) > LockRequest.OverdueAfter || (FollowsPause && call.ProxyAskedAt != 0);
 
     /// <summary>The round trip of a first call, which its caller has yet to measure. The way back is assumed to take as
     /// long as the way here, without the time that an earlier attempt has lost.</summary>

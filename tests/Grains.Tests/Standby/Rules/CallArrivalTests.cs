@@ -70,6 +70,18 @@ public sealed class CallArrivalTests
     public void Call_FromThePastOrTheFuture_IsOverdueBeyond400Milliseconds(long microseconds, bool isOverdue) =>
         Assert.Equal(isOverdue, Read(new() { AskedAt = Now - microseconds }, wasPaused: false).IsOverdue);
 
+    /// <summary>A server stamps an HTTP request when it reads it, which is after its own pause.</summary>
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void Call_ThatSeemsOnTime_IsOverdueIfProxiedAfterAPause(bool isProxied, bool wasPaused, bool isOverdue)
+    {
+        AcquireCall call = isProxied ? new() { ProxyAskedAt = Now } : new() { AskedAt = Now };
+
+        Assert.Equal(isOverdue, Read(call, wasPaused).IsOverdue);
+    }
+
     private static long Ago(double seconds) => Now - (long)(seconds * 1e6);
 
     private static LockRequest Read(AcquireCall call, bool wasPaused)
