@@ -107,15 +107,40 @@ public class ReleaseTests : HandleTestBase
         Assert.True(await release.Soon());
     }
 
-    [Fact]
-    public async Task Release_ThatAServerHasYetToStore_IsLeftToThatServer()
+    /// <summary>The server retries the removal, but may stop before the store has it.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Release_ThatAServerHasYetToStore_ReturnsAndIsRepeatedUntilItIsStored(int unanswered)
     {
-        Service.OnRelease = static () => new(UnstoredAtServer);
+        Service.OnRelease = () => new(Service.Releases.Count <= unanswered ? Unavailable : UnstoredAtServer);
+        var release = Take().ReleaseAsync().AsTask();
+        Clock.Advance(0.05 * unanswered);
+        Assert.True(await release.Soon());
+        Assert.Equal(unanswered + 1, Service.Releases.Count);
 
-        Assert.True(await Take().ReleaseAsync());
-
+        Clock.Advance(5);
+        var whileUnstored = Service.Releases.Count;
+        Service.OnRelease = static () => new(new ReleaseReply(ReleaseOutcome.Released));
         Clock.Advance(60);
-        Assert.Single(Service.Releases);
+
+        Assert.InRange(whileUnstored, 5, 12);
+        Assert.Equal(whileUnstored + 1, Service.Releases.Count);
+    }
+
+    [Fact]
+    public async Task Release_ThatNoServerStores_IsRepeatedWithoutAWarningUntilItsLeaseHasExpired()
+    {
+        using var log = new LogLines(LogLevel.Warning);
+        using var client = new LockClient(Service, time: Clock, log: new Logger<LockClient>(log));
+        Service.OnRelease = static () => new(UnstoredAtServer);
+        var handle = await client.AcquireAsync(Some.Key, new() { Ttl = TimeSpan.FromSeconds(30) });
+
+        Assert.True(await handle.ReleaseAsync());
+        Clock.Advance(120);
+
+        Assert.InRange((Service.Releases[^1] - Service.Releases[0]).TotalSeconds, 28, 30);
+        Assert.Empty(log.All);
     }
 
     /// <summary>Until then, another process can resume the lock at a silo that reaches the store.</summary>

@@ -41,6 +41,8 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("8308093 --only NestedScopes,Shutdowns,StoreCuts,CoincidingFaults")]
+    [InlineData("11000140 --only GrainCallers,HttpCallers,SharedScopes,Cancellations,SecondSilo,SiloPauses")]
     [InlineData(
         "9401822 --only DirectCallers,SharedScopes,SecondSilo,ThirdSilo,WebSilo,TenantFilter,SiloPauses,LateMessages")]
     [InlineData("27112702 --only DirectCallers,NestedScopes,Revokes")]

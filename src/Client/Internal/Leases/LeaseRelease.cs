@@ -48,6 +48,10 @@ internal static class LeaseRelease
             }
 
             wasHeld = ReadReply(runtime, hold, reply);
+            if (reply.AwaitsStoreAtServer)
+            {
+                new ReleaseRetries(runtime, hold, begun).RepeatUntilStored();
+            }
         }
 
         // Only the first attempt can tell another handle's release from this one's own.
@@ -77,8 +81,8 @@ internal static class LeaseRelease
         return reply.Outcome == ReleaseOutcome.Released;
     }
 
-    /// <summary>Whether a release needs no further attempt. That of a saved lock must have reached the store, where
-    /// another activation would otherwise find the lease for a resume.</summary>
+    /// <summary>Whether a caller need not wait for a further attempt. The release of a saved lock must have reached
+    /// the store, where another activation would otherwise find the lease for a resume.</summary>
     public static bool IsFinal(in LeaseHold hold, in ReleaseReply reply) =>
         reply.Outcome != ReleaseOutcome.Unavailable && !(hold.IsSaved ? reply.IsUnstored : reply.AwaitsStore);
 

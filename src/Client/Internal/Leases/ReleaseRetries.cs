@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace LockActors.Client;
 
-/// <summary>Repeats a release whose first attempt has no final reply.</summary>
+/// <summary>Repeats a release whose first attempt has no final reply, or has not reached the store.</summary>
 /// <param name="begun">When the first attempt was sent.</param>
 internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, TimeSpan begun)
 {
@@ -19,6 +19,7 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
 
     private volatile bool _isLeaseUnknown;
     private volatile bool _isGivenUp;
+    private bool _repeatsUntilStored;
 
     private TimeSpan Timeout => runtime.BestEffortRetry.Timeout;
 
@@ -27,12 +28,7 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
     /// <returns>Whether any attempt has released the lock.</returns>
     public async Task<bool> RunAsync(Task<ReleaseReply> first, bool needsResult)
     {
-        var retries = new RetryLoop(runtime.Time, SendAsync, OnError)
-        {
-            HedgeAfter = Timeout / HedgePart,
-            LongestPause = TimeSpan.FromSeconds(Math.Max(1, hold.Grant.Ttl.TotalSeconds / LongestPausePart)),
-        };
-        retries.Adopt(TrackAsync(first));
+        var retries = LoopAfter(TrackAsync(first), SendAsync, OnError);
         _isGivenUp = !await retries.RunAsync(begun + Timeout).ConfigureAwait(false);
         if (_isGivenUp)
         {
@@ -49,6 +45,32 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
 
         return _released.Task.IsCompleted;
     }
+
+    /// <summary>Repeats in the background a release that a server has answered without the store. That server retries
+    /// the removal, but if it stops first, its successor keeps the lock until the lease expires.</summary>
+    public void RepeatUntilStored()
+    {
+        if (!Interlocked.Exchange(ref _repeatsUntilStored, true))
+        {
+            // The caller has its result, and the server reports the failure of its store.
+            var retries = LoopAfter(Task.FromResult(false), IsStoredAsync, onError: static _ => { });
+            runtime.UnansweredReleases.Add(hold.Key, retries, begun + hold.Grant.Ttl);
+        }
+    }
+
+    private RetryLoop LoopAfter(Task<bool> first, Func<Task<bool>> attempt, Action<Exception> onError)
+    {
+        var retries = new RetryLoop(runtime.Time, attempt, onError)
+        {
+            HedgeAfter = Timeout / HedgePart,
+            LongestPause = TimeSpan.FromSeconds(Math.Max(1, hold.Grant.Ttl.TotalSeconds / LongestPausePart)),
+        };
+        retries.Adopt(first);
+        return retries;
+    }
+
+    private async Task<bool> IsStoredAsync() => await hold.ReleaseAsync(runtime.Service).ConfigureAwait(false)
+        is { Outcome: not ReleaseOutcome.Unavailable, IsUnstored: false };
 
     private Task<bool> SendAsync() => TrackAsync(hold.ReleaseAsync(runtime.Service).AsTask());
 
@@ -68,7 +90,13 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
     {
         var reply = await attempt.ConfigureAwait(false);
         Read(reply);
-        return LeaseRelease.IsFinal(hold, reply) || runtime.Shutdown.TryAbandonRelease(hold.Grant);
+        var isFinal = LeaseRelease.IsFinal(hold, reply);
+        if (isFinal && reply.AwaitsStoreAtServer)
+        {
+            RepeatUntilStored();
+        }
+
+        return isFinal || runtime.Shutdown.TryAbandonRelease(hold.Grant);
     }
 
     /// <summary>Waits for the silent silo from which an attempt was rerouted.</summary>
