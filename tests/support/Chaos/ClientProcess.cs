@@ -33,7 +33,8 @@ internal sealed class ClientProcess(string name, int seed, string[] way) : IDisp
 
     public Task StartAsync()
     {
-        _lives.Add(new ChildProcess("LockActors.Chaos", ["client", name, $"{seed ^ _lives.Count}", .. way]));
+        string[] flags = _lives is [] ? [WarmUp.Flag] : [];
+        _lives.Add(new("LockActors.Chaos", ["client", name, $"{seed ^ _lives.Count}", .. flags, .. way]));
         return Current.HearAsync("ready");
     }
 

@@ -47,6 +47,8 @@ internal sealed class Load(string name, ILockService service, LockClient client,
 
     public static async Task RunAsync(string name, int seed, string[] way)
     {
+        var warmsUp = way is [WarmUp.Flag, ..];
+        way = warmsUp ? way[1..] : way;
         var isHealthy = way is [HealthyRun.Flag, ..];
         way = isHealthy ? way[1..] : way;
         using var errors = new LogLines(isHealthy ? LogLevel.Warning : LogLevel.Critical) { HasTimes = true };
@@ -54,6 +56,7 @@ internal sealed class Load(string name, ILockService service, LockClient client,
         var modes = ClientRoute.ModesOf(way);
         using var client = new LockClient(service, log: new Logger<LockClient>(errors));
         var (load, random) = (new Load(name, service, client, modes, isHealthy), new Random(seed));
+        await (warmsUp ? WarmUp.RunAsync(client, name, modes, load.LeaseTtl) : Task.CompletedTask);
         Console.WriteLine("ready");
         var work = load.WorkAsync(random, errors);
         await (isHealthy
