@@ -77,6 +77,8 @@ public sealed partial class LockMachine
             Outcomes.Add(ended, Now);
         }
 
+        Ended?.NoteToken(left.Fence);
+
         // An expired lease is not imported: its epoch is unknown, and it may have been renewed elsewhere.
         if (ReasonOf(left.LastEnded).IsReleaseOrRevoke())
         {

@@ -22,7 +22,9 @@ internal static class HolderRecovery
         var clockOffset = now - (commit.At + elapsed);
         foreach (var record in records.Where(record => record.Until + clockOffset > now))
         {
-            if (endedHere.Contains(record.Lease) || HolderRecorder.IsFinal(outcomes?.ReasonOf(record.Lease) ?? default))
+            var reason = outcomes?.ReasonOf(record.Lease) ?? default;
+            var isGrantedAgain = reason == EndReason.Revoked && outcomes!.Precede(found);
+            if (!isGrantedAgain && (endedHere.Contains(record.Lease) || HolderRecorder.IsFinal(reason)))
             {
                 recorder.OnEnded(record.Lease, EndReason.Released);
             }

@@ -14,6 +14,9 @@ internal sealed class EndedRequests
     private EndedRequest _released;
     private bool _wasOfThisProcess;
 
+    /// <summary>No lease that has ended here had a higher first token.</summary>
+    private FencingToken _highestToken;
+
     /// <summary>Whether no late or repeated call is possible, because only a client in this process used the key, with
     /// one call for each grant and release.</summary>
     public bool IsSettled => _ring.IsEmpty && _releasedEarlier.IsEmpty && _wasOfThisProcess;
@@ -50,6 +53,14 @@ internal sealed class EndedRequests
     /// replace that lease regardless of its remaining time.</summary>
     public bool MayHaveBlocked(in StoreEffect write) =>
         !LastLease.IsNone && (write.Old != LastLease || write.OldLeftAtMost != Never);
+
+    /// <summary>Records the first token of a lease that has ended, or an upper bound for it.</summary>
+    public void NoteToken(FencingToken token) => _highestToken = token > _highestToken ? token : _highestToken;
+
+    /// <summary>Whether a stored lease was written after all that have ended here. It may still have the id of one,
+    /// because a write of unknown outcome is repeated with a higher token, even if its lease has ended meanwhile.
+    /// </summary>
+    public bool Precede(RestoredLease found) => found.Token > _highestToken;
 
     /// <summary>Records the end of all holds of a holder.</summary>
     public void Add(Holder holder, EndReason reason, TimeSpan now)
