@@ -16,6 +16,9 @@ internal sealed class RetryLoop(TimeProvider time, Func<Task<bool>> call, Action
     private int _attempts;
     private int _open;
 
+    /// <summary>The start of the backoff. Default: 50 ms.</summary>
+    public TimeSpan FirstPause { get; init; } = ShortestPause;
+
     /// <summary>The limit of the backoff. Default: 2 s.</summary>
     public TimeSpan LongestPause { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -36,7 +39,7 @@ internal sealed class RetryLoop(TimeProvider time, Func<Task<bool>> call, Action
     /// <returns>Whether an attempt was answered.</returns>
     public async Task<bool> RunAsync(TimeSpan until, CancellationToken cancellationToken = default)
     {
-        var backoff = new RetryBackoff(ShortestPause, LongestPause);
+        var backoff = new RetryBackoff(FirstPause, LongestPause);
         while ((_attempts == 0 ? TimeSpan.Zero : backoff.Pause(_attempts - 1, Left())) is { } pause)
         {
             await WaitAsync(_answered.Task, pause);

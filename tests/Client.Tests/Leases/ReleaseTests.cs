@@ -107,7 +107,8 @@ public class ReleaseTests : HandleTestBase
         Assert.True(await release.Soon());
     }
 
-    /// <summary>The server retries the removal, but may stop before the store has it.</summary>
+    /// <summary>The server retries the removal, but may stop before the store has it. With a TTL of 30 s, the pauses
+    /// are 1 to 2 s.</summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -124,7 +125,7 @@ public class ReleaseTests : HandleTestBase
         Service.OnRelease = static () => new(new ReleaseReply(ReleaseOutcome.Released));
         Clock.Advance(60);
 
-        Assert.InRange(whileUnstored, 5, 12);
+        Assert.InRange(whileUnstored - unanswered - 1, 2, 5);
         Assert.Equal(whileUnstored + 1, Service.Releases.Count);
     }
 

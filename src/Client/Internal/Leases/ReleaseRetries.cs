@@ -23,12 +23,19 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
 
     private TimeSpan Timeout => runtime.BestEffortRetry.Timeout;
 
+    private TimeSpan LongestPause => TimeSpan.FromSeconds(Math.Max(1, hold.Grant.Ttl.TotalSeconds / LongestPausePart));
+
     /// <param name="first">The first attempt, which may have thrown or still be open.</param>
     /// <param name="needsResult">Whether to wait for the other attempts if one finds no lease.</param>
     /// <returns>Whether any attempt has released the lock.</returns>
     public async Task<bool> RunAsync(Task<ReleaseReply> first, bool needsResult)
     {
-        var retries = LoopAfter(TrackAsync(first), SendAsync, OnError);
+        var retries = new RetryLoop(runtime.Time, SendAsync, OnError)
+        {
+            HedgeAfter = Timeout / HedgePart,
+            LongestPause = LongestPause,
+        };
+        retries.Adopt(TrackAsync(first));
         _isGivenUp = !await retries.RunAsync(begun + Timeout).ConfigureAwait(false);
         if (_isGivenUp)
         {
@@ -50,27 +57,25 @@ internal sealed class ReleaseRetries(ClientRuntime runtime, LeaseHold hold, Time
     /// the removal, but if it stops first, its successor keeps the lock until the lease expires.</summary>
     public void RepeatUntilStored()
     {
-        if (!Interlocked.Exchange(ref _repeatsUntilStored, true))
+        if (Interlocked.Exchange(ref _repeatsUntilStored, true))
         {
-            // The caller has its result, and the server reports the failure of its store.
-            var retries = LoopAfter(Task.FromResult(false), IsStoredAsync, onError: static _ => { });
-            runtime.UnansweredReleases.Add(hold.Key, retries, begun + hold.Grant.Ttl);
+            return;
         }
-    }
 
-    private RetryLoop LoopAfter(Task<bool> first, Func<Task<bool>> attempt, Action<Exception> onError)
-    {
-        var retries = new RetryLoop(runtime.Time, attempt, onError)
+        // The caller has its result, and the server reports the failure of its store.
+        var retries = new RetryLoop(runtime.Time, IsStoredAsync, onError: static _ => { })
         {
-            HedgeAfter = Timeout / HedgePart,
-            LongestPause = TimeSpan.FromSeconds(Math.Max(1, hold.Grant.Ttl.TotalSeconds / LongestPausePart)),
+            HedgeAfter = LongestPause,
+            FirstPause = LongestPause,
+            LongestPause = LongestPause,
         };
-        retries.Adopt(first);
-        return retries;
+        retries.Adopt(Task.FromResult(false));
+        runtime.UnansweredReleases.Add(hold.Key, retries, begun + hold.Grant.Ttl);
     }
 
-    private async Task<bool> IsStoredAsync() => await hold.ReleaseAsync(runtime.Service).ConfigureAwait(false)
-        is { Outcome: not ReleaseOutcome.Unavailable, IsUnstored: false };
+    private async Task<bool> IsStoredAsync() => runtime.Shutdown.IsShutDown
+        || await hold.ReleaseAsync(runtime.Service).ConfigureAwait(false)
+            is { Outcome: not ReleaseOutcome.Unavailable, IsUnstored: false };
 
     private Task<bool> SendAsync() => TrackAsync(hold.ReleaseAsync(runtime.Service).AsTask());
 
