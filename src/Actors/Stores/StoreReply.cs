@@ -54,10 +54,10 @@ public readonly record struct StoreReply(StoreOutcome Outcome, StoreRefusal Refu
     public static StoreReply Refused(StoreRefusalKind kind, TimeSpan heldFor = default, FencingToken fence = default) =>
         new(StoreOutcome.Refused, new StoreRefusal(kind, heldFor, fence));
 
-    /// <summary>This reply to an extension, as a store gives it during its grace period. A read lease then admits no
-    /// reader, because it may have been restored after a revoke that another process has yet to repeat.</summary>
+    /// <summary>This reply to an extension, as a store gives it during its grace period. A shared lease then admits no
+    /// holder, because the store may have lost its revoke, which another process has yet to repeat.</summary>
     internal StoreReply InGracePeriod(in StoreEffect extension) =>
-        Outcome == StoreOutcome.Done && extension.Lease is { IsOfGroup: true, IsOfSemaphore: false }
+        Outcome == StoreOutcome.Done && extension.Lease.IsOfGroup
             ? this with { AdmitsNoHolder = true, Cause = "the lease store has lost data, and is in its grace period" }
             : this;
 }

@@ -63,6 +63,32 @@ public sealed class RevokedLeaseTests
         Assert.Equal(RenewOutcome.Lost, await RenewAsync(holder, grant));
     }
 
+    /// <summary>The replica may lack a revoke, whose repetition would end the new holder too.</summary>
+    [RedisTheory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task SharedLease_ThatAPromotedReplicaHas_AdmitsNoHolderInTheGracePeriod(LockMode mode)
+    {
+        await using var pair = await ReplicatedRedis.StartAsync();
+        await using var address = RedisPath.To(pair.Master);
+        await using var rig = new RedisRig { Servers = [] };
+        var holder = rig.Service(Over(address));
+        var (staying, leaving) = (await TakeAsync(holder, mode), await TakeAsync(holder, mode));
+        await pair.UntilCaughtUpAsync();
+        await pair.FailOverAsync();
+        address.LeadTo(pair.Master);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(holder, staying));
+
+        // A new lease makes the process probe the server, so that it knows of the grace period.
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync("other")).Outcome);
+        await holder.ReleaseAsync(leaving);
+
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(Key)).Outcome);
+
+        async Task<AcquireReply> TryAsync(LockKey key) =>
+            await holder.AcquireAsync(key, LockRequests.In(mode) with { Wait = TimeSpan.Zero }).Soon();
+    }
+
     /// <summary>A process may revoke before its first probe has read the marker. Here no probe can read it, so the
     /// process has no earlier marker to compare with that of the new master.</summary>
     [RedisFact]

@@ -41,6 +41,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("17143623 --only HttpCallers,DirectCallers,Permits,Revokes,Failovers")]
     [InlineData("14003958 --only NestedScopes,SecondSilo,OwnStore,RepeatedMessages,AnyActivation,StoreTimeouts")]
     [InlineData("8308093 --only NestedScopes,Shutdowns,StoreCuts,CoincidingFaults")]
     [InlineData("11000140 --only GrainCallers,HttpCallers,SharedScopes,Cancellations,SecondSilo,SiloPauses")]
