@@ -24,6 +24,7 @@ internal sealed class TwoActivationsRig : IDisposable
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Activation _grain;
     private volatile Activation? _standby;
+    private volatile bool _isResuming;
 
     public TwoActivationsRig()
     {
@@ -59,10 +60,13 @@ internal sealed class TwoActivationsRig : IDisposable
     {
         Clock.Advance(4);
         _standby = null;
+        _isResuming = true;
         while (_delayed.TryDequeue(out var call))
         {
             await _grain.AcquireAsync(call).Soon();
         }
+
+        _isResuming = false;
     }
 
     public void PassConfirmWindow() => Clock.Advance(1.1 * LockLimits.Default.ConfirmWindow);
@@ -114,7 +118,7 @@ internal sealed class TwoActivationsRig : IDisposable
             Substitute.For<IServiceProvider>(),
             Clock)
         {
-            IsResuming = static () => true,
+            IsResuming = () => _isResuming,
         });
         return new(context, _silos[^1], isStandby);
     }
