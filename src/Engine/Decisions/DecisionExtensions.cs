@@ -20,6 +20,7 @@ internal static class DecisionExtensions
     /// last longer than that. Its holder is told only <c>MaxTtl</c>, so that it renews as often as other holders.
     /// </summary>
     /// <param name="isProvisional">Whether the caller must confirm this grant, whatever the holder's state.</param>
+    /// <param name="longestTtl">The most that the holder is told, counted from now.</param>
     public static void ReplyHeld(
         this Decision decision,
         in RenewalRequest asked,
@@ -27,7 +28,9 @@ internal static class DecisionExtensions
         int block,
         bool mayCache,
         LockLimits limits,
-        bool isProvisional) =>
+        bool isProvisional,
+        TimeSpan longestTtl,
+        TimeSpan now) =>
         decision.Add(new()
         {
             Call = asked.Call,
@@ -37,10 +40,10 @@ internal static class DecisionExtensions
             Lease = holder.Lease,
             Token = holder.Token,
             TokenBlock = block,
-            Ttl = Earlier(holder.Ttl, limits.MaxTtl),
+            Ttl = Earlier(Earlier(holder.Ttl, longestTtl), limits.MaxTtl),
             CountedFrom = holder.CountedFrom,
             ValidFor = Earlier(
-                Earlier(holder.ValidFor, limits.MaxTtl),
+                Earlier(Earlier(holder.ValidFor, now - holder.CountedFrom + longestTtl), limits.MaxTtl),
                 holder.Grant.IsProvisional || isProvisional ? limits.ConfirmWindow : Never),
             Confirmed = !holder.Grant.AwaitsConfirmation && !isProvisional,
             NeedsProxyConfirm = isProvisional,

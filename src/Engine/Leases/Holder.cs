@@ -62,6 +62,8 @@ internal sealed class Holder
     /// <summary>The other locks that it waits for. Null until its client reports any.</summary>
     public WaitForEdges? Awaits;
 
+    private TimeSpan _longestAskedTtl;
+
     private List<RequestId>? _more;
 
     /// <summary>The requests whose work is done, and which only keep the lock taken until it expires.</summary>
@@ -209,6 +211,16 @@ internal sealed class Holder
             CountedFrom = countedFrom;
             ValidFor = validFor;
         }
+    }
+
+    /// <summary>Records the TTL of a call that is being answered. A confirmation has none of its own.</summary>
+    /// <returns>The longest TTL that a caller has asked this activation for. Without one, it is that of the
+    /// confirmation, which is the time that the lease had left.</returns>
+    public TimeSpan NoteAskedTtl(in RenewalRequest call)
+    {
+        var ttl = call.Confirmation is null ? call.Reentry?.Request.Ttl ?? call.Ttl : TimeSpan.Zero;
+        _longestAskedTtl = Later(_longestAskedTtl, ttl);
+        return _longestAskedTtl > TimeSpan.Zero ? _longestAskedTtl : call.Ttl;
     }
 
     /// <summary>Turns a reader into the writer, whose validity starts anew.</summary>

@@ -87,11 +87,12 @@ public class LoadTests
         _rig.Load(Found, takes: 1);
         Assert.Empty(_rig.Acquire(1, ttl: 30, scope: "a", lease: 99));
         Assert.Equal((StoreVerb.Extend, Some.Lease(1)), (_rig.Effect.Verb, _rig.Effect.Lease));
+        Assert.True(_rig.Effect.Ttl > Drift.GrantorDeadline(TimeSpan.Zero, TimeSpan.FromSeconds(30)));
 
         var granted = _rig.Placed().Only(AnswerKind.Granted);
 
         Assert.Equal((Some.Request(1), Found.Token, true), (granted.Request, granted.Token, granted.Confirmed));
-        Assert.True(granted.ValidFor > Drift.GrantorDeadline(TimeSpan.Zero, TimeSpan.FromSeconds(30)));
+        Assert.Equal(TimeSpan.FromSeconds(30), granted.ValidFor);
         Assert.Empty(_rig.Acquire(1, scope: "a"));
         _rig.Placed().Only(AnswerKind.Granted);
     }
