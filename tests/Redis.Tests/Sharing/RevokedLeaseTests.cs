@@ -79,8 +79,9 @@ public sealed class RevokedLeaseTests
         address.LeadTo(pair.Master);
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(holder, staying));
 
-        // A new lease makes the process probe the server, so that it knows of the grace period.
+        // A new lease makes the process probe the server. Only a write after that is certain to close the lease.
         Assert.Equal(LockOutcome.Unavailable, (await TryAsync("other")).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(holder, staying));
         await holder.ReleaseAsync(leaving);
 
         Assert.Equal(LockOutcome.Unavailable, (await TryAsync(Key)).Outcome);
