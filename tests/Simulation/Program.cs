@@ -19,6 +19,7 @@ internal static class Program
     private static string Usage => $"""
         Usage: SEED | FROM-TO                  Runs seeds. One seed alone prints its events.
                SEED --only SWITCH,...          Runs a seed of the swarm with other switches, or with "none".
+               FROM-TO --only SWITCH,...       Runs a range of the swarm, with the same switches for every seed.
                shrink SEED                     Finds the fewest switches with which a seed of the swarm fails.
                sweep FROM COUNT                Runs the swarm, and a few seeds of each other simulation.
                jobs FROM-TO
@@ -57,10 +58,7 @@ internal static class Program
             && Enum.TryParse(way, out SlowCallRoute route) && Enum.IsDefined(route) =>
             Run(seeds, range => SlowCallSimulation.RunAsync(scenario, route, range)),
         ["shrink", var seed] => RunSwarm(seed, SwarmRunner.ShrinkAsync),
-        [var seed, "--only", var names] => RunSwarm(seed, settings =>
-            settings.TryWithOnly(names, out var chosen, out var why)
-                ? SwarmRunner.ExplainAsync(chosen)
-                : Task.FromResult(Refuse(why))),
+        [var seeds, "--only", var names] => Run(seeds, range => RunSwarmAsync(range, names)),
         [var seeds] when !seeds.StartsWith('-') => Run(seeds, static range =>
             SimulationKind.WhyUndefined(range) is { } why
                 ? Task.FromResult(Refuse(why))
@@ -79,6 +77,13 @@ internal static class Program
         seeds.Count == 1 && SimulationKind.Find(seeds.First) == SimulationKind.Swarm
             ? run(SwarmSettings.Of(seeds.First))
             : Task.FromResult(Refuse($"'{seed}' is not one seed of the swarm ({SimulationKind.Swarm.Seeds}).")));
+
+    private static Task<int> RunSwarmAsync(Seeds seeds, string switches) =>
+        SimulationKind.Find(seeds.First) != SimulationKind.Swarm || SimulationKind.WhyUndefined(seeds) is not null
+            ? Task.FromResult(Refuse($"--only applies to the seeds of the swarm ({SimulationKind.Swarm.Seeds})."))
+        : SwarmSettings.Of(seeds.First).TryWithOnly(switches, out var chosen, out var why)
+            ? SwarmRunner.RunAsync(seeds, seed => chosen with { Seed = seed })
+        : Task.FromResult(Refuse(why));
 
     private static int Run(string range, Func<Seeds, Task<int>> run) => Seeds.TryParse(range) is { } seeds
         ? Task.Run(() => run(seeds)).GetAwaiter().GetResult()

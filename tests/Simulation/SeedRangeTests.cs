@@ -12,6 +12,7 @@ public sealed class SeedRangeTests
     [InlineData("2-1", "'2-1' is neither a seed nor a range")]
     [InlineData("one", "'one' is neither a seed nor a range")]
     [InlineData("1 --only Readers,Writers", "--only names 'Writers', which is no switch")]
+    [InlineData("30000000-30000001 --only Readers", "--only applies to the seeds of the swarm")]
     [InlineData("shrink 60000001", "'60000001' is not one seed of the swarm")]
     [InlineData("sweep 0 100", "--from is '0'; it must be a seed from 1 to 29999999")]
     [InlineData("sweep 29999991 11", "--count is '11'; from seed 29999991 on, it must be 2 to 10")]

@@ -3,21 +3,25 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>Runs seeds of the <see cref="World"/>, and prints their findings.</summary>
 internal static class SwarmRunner
 {
+    /// <summary>Runs a range, each seed with its own switches.</summary>
+    /// <returns>The exit code.</returns>
+    public static Task<int> RunAsync(Seeds seeds) => RunAsync(seeds, SwarmSettings.Of);
+
     /// <summary>Runs a range. It prints a line for each finding, then the use of each excuse, and then the totals.
     /// </summary>
     /// <returns>The exit code.</returns>
-    public static async Task<int> RunAsync(Seeds seeds)
+    public static async Task<int> RunAsync(Seeds seeds, Func<int, SwarmSettings> settingsOf)
     {
         if (seeds.Count == 1)
         {
-            return await ExplainAsync(SwarmSettings.Of(seeds.First));
+            return await ExplainAsync(settingsOf(seeds.First));
         }
 
         var excuses = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var (failures, grants, refusals) = (0, 0, 0);
         for (var seed = seeds.First; seed <= seeds.Last; seed++)
         {
-            var report = await new World(SwarmSettings.Of(seed), hasTrail: false).RunAsync();
+            var report = await new World(settingsOf(seed), hasTrail: false).RunAsync();
             PrintFindings(seed, report);
             failures += report.Findings.Count > 0 ? 1 : 0;
             grants += report.Grants;

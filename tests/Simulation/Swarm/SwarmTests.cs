@@ -95,6 +95,16 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         }
     }
 
+    [Fact]
+    public async Task Range_WithOtherSwitches_RunsEverySeedWithThem()
+    {
+        var (seed, rule) = KnownFindings[0];
+        var switches = string.Join(',', SwarmSettings.Of(seed).Switches);
+
+        Assert.Contains((seed, rule), await FindingsOfAsync($"{seed - 1}-{seed} --only {switches}"));
+        Assert.Empty(await FindingsOfAsync($"{seed - 1}-{seed} --only none"));
+    }
+
     /// <summary>Faults that meet only by a rare chance would be found too late.</summary>
     [Fact]
     public void Seeds_OfTheSuite_HaveEveryPairOfSwitchesInEveryCombination()
