@@ -1,8 +1,8 @@
 namespace LockActors.Engine;
 
-/// <summary>The leases whose write had an unknown outcome, and whose request has ended. Such a write can reach the
-/// store after its removal, so the removal is repeated a few times. A later grant stops the repetitions, because it
-/// raises the fencing counter above their tokens.</summary>
+/// <summary>The leases whose write had an unknown outcome, and whose request has ended or has a new lease id. Such a
+/// write can reach the store after a load or its removal, so the removal is repeated a few times. A later grant stops
+/// the repetitions, because it raises the fencing counter above their tokens.</summary>
 internal sealed class AbandonedWrites
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
@@ -13,7 +13,13 @@ internal sealed class AbandonedWrites
     /// <summary>When the next removal is repeated.</summary>
     public TimeSpan Due => _writes.Count == 0 ? Never : _writes.Min(static write => write.Due);
 
-    public void Add(in StaleLeases.Entry lease, TimeSpan now) => _writes.Add((lease, FirstDelay, now + FirstDelay));
+    /// <summary>Adds a write, and forgets those whose removal has been postponed for long, which bounds the list.
+    /// </summary>
+    public void Add(in StaleLeases.Entry lease, TimeSpan now)
+    {
+        _writes.RemoveAll(write => write.Due + LastDelay < now);
+        _writes.Add((lease, FirstDelay, now + FirstDelay));
+    }
 
     /// <summary>Finds the write that has stored a lease, unless another activation has claimed it since.</summary>
     public StaleLeases.Entry? Find(RestoredLease stored) =>

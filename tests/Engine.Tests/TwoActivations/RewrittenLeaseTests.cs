@@ -1,7 +1,9 @@
+using LockActors.Actors;
+
 namespace LockActors.Engine.Tests;
 
-/// <summary>A write of unknown outcome is repeated with the same lease id and epoch, but a higher fencing token.
-/// </summary>
+/// <summary>Up to release 0.10, a write of unknown outcome is repeated with the same lease id and epoch, but a higher
+/// fencing token.</summary>
 public sealed class RewrittenLeaseTests : GrainAndStandby
 {
     [Fact]
@@ -17,7 +19,7 @@ public sealed class RewrittenLeaseTests : GrainAndStandby
         Assert.Equal(rewritten.Token, Acquire(Standby, InScope(2)).Token);
     }
 
-    /// <summary>The wall clock goes back, so the tokens are too close for the version of the journal to tell.</summary>
+    /// <summary>The tokens are too close for the version of the journal to tell.</summary>
     [Fact]
     public void Reentry_AtAnActivationThatLoadedTheFirstWrite_GetsTheTokenOfTheSecond()
     {
@@ -25,12 +27,10 @@ public sealed class RewrittenLeaseTests : GrainAndStandby
         Grain.Now = Key.Now;
         Grain.Acquire(request);
         Key.Store.Apply(Grain.Effect, Key.Now);
-        Grain.Failed();
         Standby.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);
-        Pass(0.1);
-        Grain.WallStep = TimeSpan.FromSeconds(-1);
-        var first = Key.Run(Grain, static rig => rig.Expire()).Only(AnswerKind.Granted);
+        var rewrite = Grain.Effect with { Token = new(Key.Store.Fence + 1) };
+        Assert.Equal(StoreReply.Done, Key.Store.Apply(rewrite, Key.Now));
 
-        Assert.Equal(first.Token, Acquire(Standby, InScope(2)).Token);
+        Assert.Equal(rewrite.Token, Acquire(Standby, InScope(2)).Token);
     }
 }
