@@ -163,7 +163,12 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a waiting request needs a holder to leave, and not only a reply of the store.</summary>
     internal bool IsKeptOut(RequestId request, TimeSpan now) =>
-        IsHeldAt(now) && !AsksForNextWaiter && !(_queue.Find(request) is { } waiter && IsNested(waiter.Request));
+        IsHeldAt(now) && !AsksForNextWaiter && _queue.Find(request) switch
+        {
+            null => true,
+            { IsUpgrade: true } => _holders.Count > 1,
+            var waiter => !IsNested(waiter.Request),
+        };
 
     internal bool IsHeldBy(RequestId request) => _holders.Find(request) is not null;
 

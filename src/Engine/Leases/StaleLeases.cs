@@ -97,6 +97,10 @@ internal struct StaleLeases
     public readonly void ClearIfClaimed(RestoredLease found) => _entries?.RemoveAll(entry =>
         entry.Epoch.Exists && entry.Lease == found.Lease && entry.Epoch != Epoch.Of(found));
 
+    /// <summary>Forgets a lease if it is <see cref="Entry.IsUngranted"/>.</summary>
+    public readonly void ClearIfUngranted(LeaseId lease) =>
+        _entries?.RemoveAll(entry => entry.IsUngranted && entry.Lease == lease);
+
     /// <summary>Forgets the leases that have expired in the store.</summary>
     /// <param name="mayBeExtended">Whether an extension is in flight. A released lease may then outlast its deadline,
     /// so it is kept for <see cref="Extend"/>.</param>
@@ -123,7 +127,14 @@ internal struct StaleLeases
             waiter.Lease,
             Drift.GrantorDeadline(now, waiter.Request.Ttl),
             Guarded: false,
-            Epoch.Of(waiter.Lease, waiter.Block));
+            Epoch.Of(waiter.Lease, waiter.Block))
+        {
+            IsUngranted = true,
+        };
+
+        /// <summary>Whether the lease was written here but never granted here, as opposed to one that has ended.
+        /// </summary>
+        public bool IsUngranted { get; private init; }
 
         public TimeSpan LeftAtMost(TimeSpan now) => Guarded ? Until - now : Never;
 

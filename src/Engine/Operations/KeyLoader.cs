@@ -30,6 +30,20 @@ internal struct KeyLoader(bool mayWriteFirst)
     public readonly bool NeedsFirstLoad(in WaiterQueue queue, in StaleLeases stale, TimeSpan now) =>
         queue.Count > 0 || stale.Count > 0 || Migration?.MayHaveLeftALease(now) == true;
 
+    /// <summary>Whether a call that the last load has served names a holder of a stored lease.</summary>
+    public readonly bool IsNamedByCall(RestoredLease found)
+    {
+        foreach (var load in Requests.Asked)
+        {
+            if (!load.Holder.IsNone && load.ListsHolder(found))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public void RequireLoadBeforeWrite() => MayWriteFirst = false;
 
     /// <summary>Requests a load to learn why the store has refused a call, such as that another activation has claimed

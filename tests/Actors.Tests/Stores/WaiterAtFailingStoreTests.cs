@@ -50,6 +50,24 @@ public sealed class WaiterAtFailingStoreTests : IDisposable
         Assert.Equal((LockOutcome.Queued, true, Cause), (poll.Outcome, poll.IsStoreFailing, poll.Cause));
     }
 
+    [Theory]
+    [InlineData(false, Cause)]
+    [InlineData(true, null)]
+    public async Task Upgrade_GetsTheCauseUnlessAnotherReaderKeepsItWaiting(bool hasOtherReader, string? cause)
+    {
+        var lease = (await AcquireAsync(Some.LockRequest(1) with { Mode = LockMode.Upgradeable })).Grant!.LeaseId;
+        if (hasOtherReader)
+        {
+            await AcquireAsync(Some.LockRequest(3) with { Mode = LockMode.Shared });
+        }
+
+        await FailWriteOfAsync(() => Actor.RenewAsync(lease, 2 * LockRequest.DefaultTtl).AsTask());
+
+        var poll = await AcquireAsync(Waiting(LockMode.Upgradeable) with { Raises = lease });
+
+        Assert.Equal((LockOutcome.Queued, cause), (poll.Outcome, poll.Cause));
+    }
+
     [Fact]
     public async Task Lock_WithoutAKnownHolder_IsNotShownAsFreeIfTheLoadFails()
     {

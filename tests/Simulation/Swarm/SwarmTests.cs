@@ -41,6 +41,12 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("18972425 --only Upgrades,SecondSilo,StoreCuts")]
+    [InlineData(
+        "24154286 --only GrainCallers,HttpCallers,SecondSilo,ThirdSilo,RepeatedMessages,AnyActivation,StoreTimeouts")]
+    [InlineData(
+        "11272775 --only GrainCallers,HttpCallers,NestedScopes,SecondSilo,RepeatedMessages,AnyActivation,"
+        + "StoreTimeouts")]
     [InlineData("17143623 --only HttpCallers,DirectCallers,Permits,Revokes,Failovers")]
     [InlineData("14003958 --only NestedScopes,SecondSilo,OwnStore,RepeatedMessages,AnyActivation,StoreTimeouts")]
     [InlineData("8308093 --only NestedScopes,Shutdowns,StoreCuts,CoincidingFaults")]
