@@ -47,10 +47,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             return new(Superseded);
         }
 
-        CallArrival? arrival = _silo.SharesKeys
-            ? new(_silo.Time.UnixMicroseconds(), FollowsPause: _silo.IsResuming?.Invoke() == true)
-            : null;
-        if (!GrainMessageMapper.TryRead(call, out var request, out var violation, arrival)
+        if (!GrainMessageMapper.TryRead(call, out var request, out var violation, _silo.ArrivalOf(call))
             || (violation = _silo.Table.Limits.Check(_key, request)) is not null)
         {
             _silo.Table.Outcomes.RecordRejection(_key, call.Ttl, violation);

@@ -9,12 +9,8 @@ internal sealed class Node(Simulator simulator, NodeClock clock, string name) : 
 
     private readonly List<Action> _late = [];
     private bool _isFrozen;
-    private TimeSpan _resumingUntil;
 
     public bool IsFrozen => _isFrozen;
-
-    /// <summary>What a silo's <c>SiloPauseGuard</c> reports: a pause of 1.5 s has ended in the last 2 s.</summary>
-    public bool IsResuming => simulator.Now < _resumingUntil;
 
     public bool IsGone { get; private set; }
 
@@ -66,7 +62,6 @@ internal sealed class Node(Simulator simulator, NodeClock clock, string name) : 
         simulator.After(span, () =>
         {
             _isFrozen = false;
-            _resumingUntil = span.TotalSeconds < 1.5 ? _resumingUntil : simulator.Now + TimeSpan.FromSeconds(2);
             _late.ForEach(action => simulator.After(TimeSpan.Zero, () => Run(action)));
             _late.Clear();
         });

@@ -58,8 +58,7 @@ internal sealed class EndedRequests
     public void NoteToken(FencingToken token) => _highestToken = token > _highestToken ? token : _highestToken;
 
     /// <summary>Whether a stored lease was written after all that have ended here. It may still have the id of one,
-    /// if its writer has repeated a failed write under the same id. The holders of a shared lease always keep their
-    /// ids.</summary>
+    /// if its writer has repeated a failed write under the same id.</summary>
     public bool Precede(RestoredLease found) => found.Token > _highestToken;
 
     /// <summary>Records the end of all holds of a holder.</summary>

@@ -58,7 +58,9 @@ internal sealed class LockGrainServices : IDisposable
                 : TimeSpan.Zero,
         };
         monitor.Contention.Tenants.Add(services.GetService<TenantPrefixes>()?.All ?? []);
-        var pauses = _pauses = options.Value.Store.IsDurable ? services.GetService<SiloPauseGuard>() : null;
+        var pauses = services.GetService<SiloPauseGuard>();
+        _pauses = options.Value.Store.IsDurable ? pauses : null;
+        IsResuming = () => pauses?.IsResuming() == true;
         var hasStandbys = options.Value.Store.IsDurable && StandbyOptions.AreEnabled(services);
         RenewalAddress = hasStandbys ? silo.SiloAddress.ToParsableString() : null;
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
@@ -97,9 +99,8 @@ internal sealed class LockGrainServices : IDisposable
     /// <summary>Whether another silo may serve the keys of this one.</summary>
     public bool SharesKeys => Table.Store.IsDurable && _membership.CurrentSnapshot.Members.Count > 1;
 
-    /// <summary>Tells whether this silo has just resumed from a pause; null if no standby serves its keys then.
-    /// </summary>
-    public Func<bool>? IsResuming { get => field ?? Table.IsResuming; init; }
+    /// <summary>Tells whether this silo has just resumed from a pause.</summary>
+    public Func<bool> IsResuming { get; init; }
 
     public TimeProvider Time => Table.Time;
 
@@ -114,6 +115,14 @@ internal sealed class LockGrainServices : IDisposable
     public bool IsSuperseded => _watch is { IsSuperseded: true };
 
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
+
+    /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. At a silo that is
+    /// alone, it matters only for an HTTP try-acquire after a pause, whose caller may have failed to cancel it.
+    /// </summary>
+    public CallArrival? ArrivalOf(AcquireCall call) =>
+        SharesKeys || (call is { ProxyAskedAt: not 0, Wait.Ticks: 0 } && IsResuming())
+            ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
+            : null;
 
     /// <summary>Whether this silo is still a member of the cluster. False if it has resumed after it was declared dead,
     /// and is about to exit.</summary>

@@ -2,8 +2,7 @@ using LockActors.Contracts;
 
 namespace LockActors.Grains;
 
-/// <summary>The arrival of a call at a silo whose keys another activation can serve. It tells how late the call is.
-/// </summary>
+/// <summary>The arrival of an acquire at a silo, which tells how late the call is.</summary>
 /// <param name="Now">The silo's wall clock in microseconds.</param>
 /// <param name="FollowsPause">Whether the silo has just resumed from a pause. The call was then late for a reason that
 /// has passed.</param>

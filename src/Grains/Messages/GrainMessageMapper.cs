@@ -25,7 +25,7 @@ internal static class GrainMessageMapper
     /// <summary>The holder name that a call carries, or null.</summary>
     public static string? HolderOf(AcquireCall call) => call.Holder ?? call.OwnerAsHolder();
 
-    /// <param name="arrival">Null if no other activation can serve the request.</param>
+    /// <param name="arrival">Null if the lateness of the call does not matter.</param>
     public static bool TryRead(
         AcquireCall call,
         [NotNullWhen(true)] out LockRequest? request,

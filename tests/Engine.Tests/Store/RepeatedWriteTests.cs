@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>A waiter's write has an unknown outcome. The key is loaded, and the next write has a new lease id.
@@ -50,6 +52,18 @@ public sealed class RepeatedWriteTests
         RunFor(0).To(1, AnswerKind.Granted);
 
         Assert.Equal(first.Lease, Writes[^1].Old);
+    }
+
+    /// <summary>A standby may have offered the first write to the caller, whose confirmation may arrive late.</summary>
+    [Fact]
+    public void Reader_OfTheSecondWrite_HasANewIdToo()
+    {
+        var first = FailFirstWrite(LockMode.Shared);
+
+        var grant = RunFor(0.05).To(1, AnswerKind.Granted);
+
+        Assert.NotEqual(Some.Lease(1).In(first.Lease, permits: 1), grant.Lease);
+        Assert.True(grant.Lease.IsIn(first.Lease));
     }
 
     [Fact]

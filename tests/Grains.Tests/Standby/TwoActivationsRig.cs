@@ -23,11 +23,18 @@ internal sealed class TwoActivationsRig : IDisposable
     private readonly ConcurrentQueue<AcquireCall> _delayed = new();
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Activation _grain;
+    private readonly int _members;
+    private readonly bool _isDurable;
     private volatile Activation? _standby;
     private volatile bool _isResuming;
 
-    public TwoActivationsRig()
+    /// <param name="members">How many silos the cluster has. With one, the standby only stands in for a caller that has
+    /// given up its call.</param>
+    /// <param name="isDurable">False for leases in memory.</param>
+    public TwoActivationsRig(int members = 2, bool isDurable = true)
     {
+        _members = members;
+        _isDurable = isDurable;
         Store = new(Clock);
         _grain = Activate(isStandby: false);
         var reference = DispatchProxy.Create<ILockGrain, DelegatingProxy>();
@@ -69,6 +76,9 @@ internal sealed class TwoActivationsRig : IDisposable
         _isResuming = false;
     }
 
+    /// <summary>Lets the silo report from now on that it has just resumed.</summary>
+    public void StayResuming() => _isResuming = true;
+
     public void PassConfirmWindow() => Clock.Advance(1.1 * LockLimits.Default.ConfirmWindow);
 
     public void Dispose()
@@ -100,7 +110,7 @@ internal sealed class TwoActivationsRig : IDisposable
 
     private Activation Activate(bool isStandby)
     {
-        var members = Enumerable.Range(1, 2)
+        var members = Enumerable.Range(1, _members)
             .Select(static port => SiloAddress.FromParsableString($"127.0.0.1:{port}@1"))
             .ToImmutableDictionary(static silo => silo, static silo => new ClusterMember(silo, SiloStatus.Active, ""));
         var membership = Substitute.For<IClusterMembershipService>();
@@ -110,7 +120,7 @@ internal sealed class TwoActivationsRig : IDisposable
         var context = Substitute.For<IGrainContext>();
         context.GrainId.Returns(GrainId.Create("lock", Key));
         _silos.Add(new(
-            Options.Create(new LockGrainOptions { Store = Store }),
+            Options.Create(new LockGrainOptions { Store = _isDurable ? Store : NoLeaseStore.Instance }),
             Options.Create(new ClusterOptions()),
             Substitute.For<IGrainRuntime>(),
             membership,

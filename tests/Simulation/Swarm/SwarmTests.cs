@@ -41,6 +41,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("5581202 --only HttpCallers,DirectCallers,Permits,Handoffs,SiloPauses,RepeatedMessages")]
     [InlineData("18972425 --only Upgrades,SecondSilo,StoreCuts")]
     [InlineData(
         "24154286 --only GrainCallers,HttpCallers,SecondSilo,ThirdSilo,RepeatedMessages,AnyActivation,StoreTimeouts")]
