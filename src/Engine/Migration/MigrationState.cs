@@ -32,6 +32,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether the store has reported possible data loss since the state arrived.</summary>
     public bool MayBeLost { get; set; }
 
+    /// <summary>The fencing counter as the previous activation has left it in the store. For an exclusive lease, the
+    /// exported counter can be higher, because it includes the tokens of refused writes.</summary>
+    private FencingToken FenceOfLease => Left.Lease is { Lease.IsOfGroup: false } lease
+        ? new(lease.Token.Value + lease.TokenBlock - 1)
+        : Left.Fence;
+
     /// <summary>Whether the exported state includes the given holder.</summary>
     public bool Lists(LeaseId holder) =>
         Left.Lease?.Lease == holder || Left.Readers.Any(reader => reader.Lease == holder);
@@ -46,7 +52,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether the exported lease must be written again after the first load. If the store lacks it, only a
     /// higher fencing counter shows that it has ended elsewhere.</summary>
     public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
-        !Left.IsRecovered && (MayBeLost || (found is null && fence <= Left.Fence));
+        !Left.IsRecovered && (MayBeLost || (found is null && fence <= FenceOfLease));
 
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>

@@ -76,6 +76,22 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, Acquire(next, Request(2)).Kind);
     }
 
+    /// <summary>The grain has proposed a token above the fencing counter, in a write that the lease has refused.
+    /// </summary>
+    [Fact]
+    public void Try_AfterTheMigrationOfAClaimedLeaseThatHasEndedElsewhere_IsGranted()
+    {
+        var lease = Hold(Standby, Request(1));
+        Pass(0.1);
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(2)).Kind);
+        Renew(Grain, lease);
+        Release(Standby, lease, 1);
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(next, Request(3)).Kind);
+    }
+
     [Fact]
     public void Try_ThatWasJoiningWhenItsActivationStopped_IsNotRefused()
     {

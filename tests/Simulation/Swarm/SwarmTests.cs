@@ -41,6 +41,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData(
+        "5564359 --only Upgrades,MinHold,Handoffs,SecondSilo,ThirdSilo,SiloPauses,Deactivations,AnyActivation,"
+        + "StoreTimeouts,FaultsAfterRecovery")]
     [InlineData("5581202 --only HttpCallers,DirectCallers,Permits,Handoffs,SiloPauses,RepeatedMessages")]
     [InlineData("18972425 --only Upgrades,SecondSilo,StoreCuts")]
     [InlineData(
