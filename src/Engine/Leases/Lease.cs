@@ -304,7 +304,10 @@ internal struct Lease
     public void OnMayBeExtended(in StoreEffect effect)
     {
         var (above, below) = SkippedFences == default ? (StoredFence, long.MaxValue) : SkippedFences;
-        SkippedFences = effect.LastToken.Value > above ? (above, Math.Min(below, effect.Fence.Value)) : SkippedFences;
+
+        // A write that depends on the epoch can only start from the known counter, so it adds all of its tokens.
+        var lowest = effect.OldEpoch == 0 ? effect.Fence : effect.LastToken;
+        SkippedFences = effect.LastToken.Value > above ? (above, Math.Min(below, lowest.Value)) : SkippedFences;
         StoredFence = Math.Max(StoredFence, effect.LastToken.Value);
     }
 

@@ -138,7 +138,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
             MoreTokens = this switch
             {
                 { _reentry: ReentryRecording.Pending, IsGranter: false } => Epoch.StepOfForeignReentry,
-                { HasUnwritten: true } => Epoch.Step,
+                { HasUnwritten: true } => Epoch.StepOfChangedHolds,
                 _ => extension.MoreTokens,
             },
             IsReentered = extension.IsReentered || _reentry != ReentryRecording.None,

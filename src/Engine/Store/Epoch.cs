@@ -6,8 +6,12 @@ namespace LockActors.Engine;
 /// no room for another field. A write starts the next epoch by reserving more tokens.</remarks>
 internal readonly record struct Epoch(int Tokens)
 {
-    /// <summary>The tokens that a claim adds, or a change of a scope's holds.</summary>
+    /// <summary>The tokens that a claim adds.</summary>
     public const int Step = 1;
+
+    /// <summary>The tokens that a change of a scope's holds adds. A release by another activation raises the fencing
+    /// counter by one, so the writer of a failed change can tell that from its own write.</summary>
+    public const int StepOfChangedHolds = 2;
 
     /// <summary>The tokens that the first re-entry adds if it happens at an activation that did not grant the lease.
     /// The granting activation can then tell a re-entry from a claim, even without a journal.</summary>

@@ -74,9 +74,9 @@ public sealed class ScopeRecorderTests
     }
 
     [Theory]
-    [InlineData(true, true, 1, 1)]
-    [InlineData(true, false, 1, TokensOfExtension)]
-    [InlineData(false, true, Stride, 1)]
+    [InlineData(true, true, 2, 2)]
+    [InlineData(true, false, 2, TokensOfExtension)]
+    [InlineData(false, true, Stride, 2)]
     [InlineData(false, false, Stride, TokensOfExtension)]
     public void Reentries_StartEpochsAsFarAsOtherActivationsNeedThem(
         bool isGranter, bool hasJournal, int first, int second)

@@ -27,6 +27,37 @@ public sealed class StoreCutTests : GrainAndStandby
         Assert.Equal(rival, TryAsRival());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Lock_ThatTheStandbyHasReleasedWhileAReentryFailed_IsFreeAtTheGrain(bool isGrantedByGrain)
+    {
+        var lease = Hold(isGrantedByGrain ? Grain : Standby, InScope(1));
+        Renew(Grain, lease);
+        Release(Standby, lease, 1);
+        Grain.Acquire(InScope(2));
+        Grain.Failed().Only(AnswerKind.Unavailable);
+        Pass(0.1);
+        Key.Run(Grain, static rig => rig.Cancel(2));
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(3)).Kind);
+    }
+
+    /// <summary>The failed write has raised the fencing counter, so that does not show a release.</summary>
+    [Fact]
+    public void Lease_ThatIsEvictedAfterAReentryFailed_PausesGrants()
+    {
+        Hold(Grain, InScope(1));
+        Grain.Acquire(InScope(2));
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Grain.Failed().Only(AnswerKind.Unavailable);
+        Key.Store.LoseData();
+        Pass(0.1);
+        Key.Run(Grain, static rig => rig.Cancel(2));
+
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3)).Kind);
+    }
+
     [Fact]
     public void Reentry_ThatIsCancelledBeforeItsWriteFails_LeavesTheFirstHoldAlone()
     {
