@@ -338,7 +338,7 @@ internal struct Lease
         Verb = StoreVerb.Replace,
         Lease = reader.Lease,
         Old = Id,
-        OldLeftAtMost = Deadline - now,
+        OldLeftAtMost = (MayBeProlongedOnlyHere ? MayLastUntil : Deadline) - now,
         Token = token,
         TokenBlock = 1,
         Ttl = Later(waiter.Request.Ttl, Earlier(Left(now), reader.Grant.FullDeadline - now)),

@@ -58,6 +58,22 @@ public sealed class StoreCutTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3)).Kind);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Upgrade_AfterARenewalThatFailedButWasStored_IsGranted(bool recordsHolders)
+    {
+        var grain = Key.Start(recordsHolders);
+        var lease = Hold(grain, Request(1, LockMode.Upgradeable));
+        Key.Now = grain.Now += TimeSpan.FromSeconds(15);
+        grain.Renew(lease);
+        Key.Store.Apply(grain.Effect, Key.Now);
+        grain.Failed().Only(AnswerKind.Unavailable);
+        Pass(0.1);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(grain, Upgrade(lease) with { Wait = default, Hold = null }).Kind);
+    }
+
     [Fact]
     public void Reentry_ThatIsCancelledBeforeItsWriteFails_LeavesTheFirstHoldAlone()
     {

@@ -41,6 +41,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData("14229080 --only Upgrades,ShortTtls,SecondSilo,StoreTimeouts")]
     [InlineData("5571948 --only NestedScopes,SecondSilo,ThirdSilo,StoreCuts,LostMessages,AnyActivation")]
     [InlineData(
         "5564359 --only Upgrades,MinHold,Handoffs,SecondSilo,ThirdSilo,SiloPauses,Deactivations,AnyActivation,"
