@@ -33,7 +33,8 @@ public sealed class RepeatedWriteTests
 
         RunFor(0.05).To(1, AnswerKind.Granted);
 
-        Assert.Equal([StoreVerb.Load, isStored ? StoreVerb.Replace : StoreVerb.Place], _calls.Select(each => each.Verb));
+        var write = isStored ? StoreVerb.Replace : StoreVerb.Place;
+        Assert.Equal([StoreVerb.Load, write], _calls.Select(each => each.Verb));
         Assert.NotEqual(first.Lease, _calls[1].Lease);
         Assert.Equal(_calls[1].Lease, _key.Store.LeaseAt(_key.Now));
     }
