@@ -176,7 +176,7 @@ public sealed partial class LockActor
             reply = _outdatedGuard.Check(reply, extension, _table);
         }
 
-        _cause = reply.Cause;
+        _cause = reply.Cause ?? (_machine.HasFailedUpgrade ? _cause : null);
         _watch.OnStoreReply(reply);
         return reply.Outcome switch
         {

@@ -8,14 +8,14 @@ public sealed class WaiterAtFailingStoreTests : IDisposable
 {
     private const string Cause = "the store is down";
 
+    private readonly SimClock _clock = new();
     private readonly GatedLeaseStore _store;
     private readonly ActorTable _table;
 
     public WaiterAtFailingStoreTests()
     {
-        var clock = new SimClock();
-        _store = new(clock) { IsDurable = true };
-        _table = new(LockLimits.Default, _store, LockActor.Memory, clock, new ProcessMonitor(clock))
+        _store = new(_clock) { IsDurable = true };
+        _table = new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
         {
             RecordsHolders = true,
         };
@@ -66,6 +66,24 @@ public sealed class WaiterAtFailingStoreTests : IDisposable
         var poll = await AcquireAsync(Waiting(LockMode.Upgradeable) with { Raises = lease });
 
         Assert.Equal((LockOutcome.Queued, cause), (poll.Outcome, poll.Cause));
+    }
+
+    /// <summary>A full Redis refuses an upgrade, but accepts the extension that undoes it.</summary>
+    [Theory]
+    [InlineData(10, LockOutcome.Queued)]
+    [InlineData(20, LockOutcome.Unavailable)]
+    public async Task Upgrade_WhoseWriteHasFailedAndBeenUndone_GetsTheCause(int holdMs, LockOutcome outcome)
+    {
+        var lease = (await AcquireAsync(Some.LockRequest(1) with { Mode = LockMode.Upgradeable })).Grant!.LeaseId;
+        _store.IsGated = true;
+        var (wait, hold) = (TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(holdMs));
+        var upgrading = AcquireAsync(Waiting(LockMode.Upgradeable) with { Raises = lease, Wait = wait, Hold = hold });
+        await (await _store.NextAsync()).AnswerAsync(StoreReply.Unanswered(Cause));
+        await (await _store.NextAsync()).GoAsync();
+
+        _clock.Advance(hold);
+
+        Assert.Equal((outcome, Cause), ((await upgrading).Outcome, (await upgrading).Cause));
     }
 
     [Fact]
