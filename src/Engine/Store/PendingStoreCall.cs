@@ -12,6 +12,9 @@ internal struct PendingStoreCall()
     /// <summary>Whether another lease, or another epoch of the same one, caused the last refusal.</summary>
     public bool HasMetOtherLease;
 
+    /// <summary>Whether a data loss was reported since the last call began, which may have undone its change.</summary>
+    public bool MayBeUndone;
+
     private StoreEffect _effect;
 
     public StoreCallPurpose Purpose { get; private set; }
@@ -51,6 +54,7 @@ internal struct PendingStoreCall()
         _effect = effect;
         Purpose = purpose;
         Since = now;
+        MayBeUndone = false;
         HasJustLoaded = purpose == StoreCallPurpose.Load;
     }
 

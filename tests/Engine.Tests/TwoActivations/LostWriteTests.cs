@@ -39,6 +39,20 @@ public class LostWriteTests : GrainAndStandby
     }
 
     [Fact]
+    public void Grant_WhoseReplyIsHandledAfterTheReportOfItsLoss_IsRestored()
+    {
+        var replica = Key.Store.Copy();
+        Grain.Acquire(Request(1));
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Key.GoBackTo(replica);
+        Grain.Reclaim();
+
+        var grant = Key.Run(Grain, static rig => rig.Placed()).Only(AnswerKind.Granted);
+
+        Assert.Equal(grant.Lease, Key.Store.LeaseAt(Key.Now));
+    }
+
+    [Fact]
     public void Renewal_ThatWasRefusedForAClaimWhichIsThenLost_Succeeds()
     {
         var lease = Hold(Grain, Request(1, LockMode.Semaphore));
