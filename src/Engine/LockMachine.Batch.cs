@@ -35,9 +35,8 @@ public sealed partial class LockMachine
     /// <summary>Chooses the waiters whose permits the next extension asks for.</summary>
     /// <returns>Null if the next waiter needs none. A lease without holders takes none either, but is replaced.
     /// </returns>
-    private BatchPlan? PlanJoiners()
+    private BatchPlan? PlanJoiners(Waiter? next)
     {
-        var next = NextWaiter;
         if (!SharesPermits || _holders.Count == 0 || !_holders.Permits.LacksFor(next)
             || !(next.Request.AllowMixedLimits || next.Request.Limit == _holders.Limits.Fixed))
         {

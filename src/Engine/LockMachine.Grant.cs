@@ -95,7 +95,7 @@ public sealed partial class LockMachine
         SkipFirstLoad();
         _staleLeases.Clear(effect.Old);
         OnRemoved(effect.Old);
-        _abandoned = null;
+        ForgetWritesThatTheStoreRefuses();
         _tokens.RaiseTo(effect.Fence.Value);
         _pause.OnGranted();
         Turn?.OnGranted(Now);

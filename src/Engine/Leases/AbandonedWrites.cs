@@ -1,8 +1,7 @@
 namespace LockActors.Engine;
 
-/// <summary>The leases whose write had an unknown outcome, and whose request has ended or has a new lease id. Such a
-/// write can reach the store after a load or its removal, so the removal is repeated a few times. A later grant stops
-/// the repetitions, because it raises the fencing counter above their tokens.</summary>
+/// <summary>The leases whose write had an unknown outcome, and that no request will use. Such a write can reach the
+/// store after a load or a removal, so the removal is repeated a few times.</summary>
 internal sealed class AbandonedWrites
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
@@ -17,7 +16,8 @@ internal sealed class AbandonedWrites
     /// </summary>
     public void Add(in StaleLeases.Entry lease, TimeSpan now)
     {
-        _writes.RemoveAll(write => write.Due + LastDelay < now);
+        var id = lease.Lease;
+        _writes.RemoveAll(write => write.Due + LastDelay < now || write.Lease.Lease == id);
         _writes.Add((lease, FirstDelay, now + FirstDelay));
     }
 
@@ -31,8 +31,17 @@ internal sealed class AbandonedWrites
     /// <summary>Stops repeating the removal of a lease whose write has arrived.</summary>
     public void Forget(LeaseId lease) => _writes.RemoveAll(write => write.Lease.Lease == lease);
 
+    /// <summary>Forgets the writes that can no longer arrive.</summary>
+    /// <returns>How many writes are left.</returns>
+    public int KeepOnly(Predicate<LeaseId> mayArrive)
+    {
+        _writes.RemoveAll(write => !mayArrive(write.Lease.Lease));
+        return _writes.Count;
+    }
+
     /// <summary>Adds the leases whose next removal is due to the <see cref="StaleLeases"/> again.</summary>
-    public void RepeatDue(ref StaleLeases stale, TimeSpan now)
+    /// <param name="isInUse">Whether a lease is held or being written, so that it must stay.</param>
+    public void RepeatDue(ref StaleLeases stale, Predicate<LeaseId> isInUse, TimeSpan now)
     {
         foreach (var (lease, delay, _) in _writes.FindAll(write => write.Due <= now))
         {
@@ -42,7 +51,7 @@ internal sealed class AbandonedWrites
                 _writes.Add((lease, 2 * delay, now + (2 * delay)));
             }
 
-            if (!stale.Contains(lease.Lease))
+            if (!stale.Contains(lease.Lease) && !isInUse(lease.Lease))
             {
                 stale.Add(lease with { Until = lease.Until + (2 * delay) });
             }

@@ -58,6 +58,7 @@ internal struct Holders()
         Clear();
         Mode = mode.OfLock();
         Permits.CheckedLimit = 0;
+        Permits.MayBeResetLate = false;
         Permits.Reserved = reserved;
         Permits.TokensLeft = tokens;
         if (mode != LockMode.Exclusive)

@@ -39,6 +39,10 @@ internal struct Permits()
     /// </summary>
     public bool AreScarce;
 
+    /// <summary>Whether an extension under the lease's current id has failed. It may still arrive and set the
+    /// reservation that it asked for, so the lease needs a new id before its reservation changes.</summary>
+    public bool MayBeResetLate;
+
     private TimeSpan _refusedAt = LongAgo;
 
     /// <summary>The most waiters that the next write asks for.</summary>

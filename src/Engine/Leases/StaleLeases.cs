@@ -132,7 +132,11 @@ internal struct StaleLeases
             IsUngranted = true,
         };
 
-        /// <summary>Whether the lease was written here but never granted here, as opposed to one that has ended.
+        /// <summary>The lease without holders that a late extension may write.</summary>
+        public static Entry RestoredBy(in StoreEffect extension, TimeSpan now) =>
+            new(extension.Lease, Drift.GrantorDeadline(now, extension.Ttl), Guarded: false) { IsUngranted = true };
+
+        /// <summary>Whether only a failed write can have stored the lease, as opposed to one that has just ended.
         /// </summary>
         public bool IsUngranted { get; private init; }
 

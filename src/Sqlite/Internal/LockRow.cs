@@ -88,6 +88,12 @@ internal sealed class LockRow
             return new(StoreOutcome.Refused, refusal);
         }
 
+        if (joins && others.Find(each => each.Lease.IsSameGroup(lease)) is { } renamed)
+        {
+            // One of the two writes has failed, and its lease has got a new id.
+            return Held(renamed.Term.Left(now));
+        }
+
         if (joins && new StoredLimit(Limit, others.Exists(static each => !each.MixesLimits)).Refuses(effect))
         {
             return new(StoreOutcome.Refused, StoreRefusal.OtherLimit(Limit));

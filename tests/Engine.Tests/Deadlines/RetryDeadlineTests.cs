@@ -21,9 +21,9 @@ public sealed class RetryDeadlineTests
 
             foreach (var (due, longer) in new[] { (1, 2), (3, 4), (7, 8) })
             {
-                writes.RepeatDue(ref stale, failedAt + TimeSpan.FromSeconds(due) - Tick);
+                writes.RepeatDue(ref stale, static _ => false, failedAt + TimeSpan.FromSeconds(due) - Tick);
                 Assert.Equal(0, stale.Count);
-                writes.RepeatDue(ref stale, failedAt + TimeSpan.FromSeconds(due));
+                writes.RepeatDue(ref stale, static _ => false, failedAt + TimeSpan.FromSeconds(due));
 
                 stale.RemoveExpired(until + TimeSpan.FromSeconds(longer) - Tick, mayBeExtended: false);
                 Assert.True(stale.Contains(Some.Lease(round)));
@@ -31,7 +31,7 @@ public sealed class RetryDeadlineTests
                 Assert.Equal(0, stale.Count);
             }
 
-            writes.RepeatDue(ref stale, failedAt + TimeSpan.FromMinutes(30));
+            writes.RepeatDue(ref stale, static _ => false, failedAt + TimeSpan.FromMinutes(30));
             Assert.Equal(0, stale.Count);
         }
     }

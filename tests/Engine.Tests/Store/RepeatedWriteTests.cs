@@ -8,7 +8,7 @@ public sealed class RepeatedWriteTests
 {
     private readonly Activations _key = new();
     private readonly List<StoreEffect> _calls = [];
-    private readonly Rig _rig;
+    private Rig _rig;
 
     public RepeatedWriteTests()
     {
@@ -65,6 +65,26 @@ public sealed class RepeatedWriteTests
 
         Assert.NotEqual(Some.Lease(1).In(first.Lease, permits: 1), grant.Lease);
         Assert.True(grant.Lease.IsIn(first.Lease));
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive, 0)]
+    [InlineData(LockMode.Shared, 3)]
+    [InlineData(LockMode.Semaphore, 3)]
+    public void Write_ThatCouldJoinItsRetry_IsRemovedWhileThatIsHeld(LockMode mode, int removals)
+    {
+        _rig = new(manualStore: true, durable: true, sharesReaders: true) { Now = _key.Now };
+        _rig.Load(null);
+        var first = FailFirstWrite(mode);
+        RunFor(0.05).To(1, AnswerKind.Granted);
+        var second = Writes[^1].Lease;
+
+        RunFor(10);
+
+        var removed = _calls.Where(static call => call.Verb == StoreVerb.Remove).Select(static call => call.Lease);
+        Assert.Equal(Enumerable.Repeat(first.Lease, removals), removed);
+        Assert.Equal(second, _key.Store.LeaseAt(_key.Now));
+        Assert.NotEqual(first.Lease, second);
     }
 
     [Fact]

@@ -19,14 +19,18 @@ public class SharedLeaseRemovalTests
         var releasedAt = _rig.Now;
 
         _rig.Release(holder.Lease);
-        _rig.AdvanceTo(_rig.Deadline);
-        while (_rig.Effect.Verb == StoreVerb.Remove && _rig.Now < releasedAt + TimeSpan.FromMinutes(1))
+        var endedAt = releasedAt;
+        while (_rig.Deadline < releasedAt + TimeSpan.FromMinutes(1))
         {
-            _rig.Failed();
             _rig.AdvanceTo(_rig.Deadline);
+            if (_rig.Effect.Verb == StoreVerb.Remove)
+            {
+                _rig.Failed();
+                endedAt = _rig.Deadline;
+            }
         }
 
-        Assert.InRange((_rig.Now - releasedAt).TotalSeconds, 20, 23);
+        Assert.InRange((endedAt - releasedAt).TotalSeconds, 20, 23);
     }
 
     [Fact]

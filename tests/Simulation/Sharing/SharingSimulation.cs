@@ -1,3 +1,5 @@
+using LockActors.Engine;
+
 namespace LockActors.Simulation.Sharing;
 
 /// <summary>Three processes, each with its own lock service, share one lock through one store. An operator revokes it
@@ -16,6 +18,7 @@ internal sealed class SharingSimulation
     private static readonly int[] Limits = [2, SharingProcess.Limit, 5];
     private static readonly TimeSpan Length = TimeSpan.FromSeconds(90);
     private static readonly LockMode[] Modes = [LockMode.Exclusive, LockMode.Shared, LockMode.Semaphore];
+    private static readonly StoreVerb[] Changes = [StoreVerb.Place, StoreVerb.Extend, StoreVerb.Remove];
 
     private readonly SharingProcess[] _processes;
     private readonly SharingProcess _operator;
@@ -38,7 +41,7 @@ internal sealed class SharingSimulation
         _processes = [NewProcess(), NewProcess(), NewProcess()];
 
         // A run has only some kinds of fault, so that one kind does not always excuse the effects of another.
-        Action[] faults = [Revoke, Kill, CutOff, () => Store.Restart(new()), RestartFromSnapshot];
+        Action[] faults = [Revoke, Kill, CutOff, () => Store.Restart(new()), RestartFromSnapshot, BreakConnection];
         foreach (var fault in faults.Where(_ => Simulator.Chance(0.5)))
         {
             for (var left = Simulator.Random.Next(2, 7); left > 0; left--)
@@ -105,11 +108,14 @@ internal sealed class SharingSimulation
     private void CutOff()
     {
         var process = _processes[Simulator.Random.Next(_processes.Length)];
-        var until = Engine.TimeMath.Later(process.Connection.DownUntil, Simulator.Now + Simulator.Between(0.1, 4));
+        var until = TimeMath.Later(process.Connection.DownUntil, Simulator.Now + Simulator.Between(0.1, 4));
         Trail?.Add($"{process.Node} is cut off until {until.TotalSeconds:0.000}");
         process.Connection.DownUntil = until;
         History.Outages.Add((Simulator.Now, until, process.Node));
     }
+
+    private void BreakConnection() => _processes[Simulator.Random.Next(_processes.Length)].Connection.BreaksAt =
+        Changes[Simulator.Random.Next(Changes.Length)];
 
     private void Kill()
     {

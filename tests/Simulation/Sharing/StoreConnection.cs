@@ -4,7 +4,8 @@ using LockActors.Engine;
 namespace LockActors.Simulation.Sharing;
 
 /// <summary>The connection of one process to the store. During an outage each call fails, and is dropped, applied at
-/// once, or applied late. Calls keep their order, as on a connection to Redis.</summary>
+/// once, or applied late. Calls keep their order, as on a connection to Redis, unless that
+/// breaks.</summary>
 internal sealed class StoreConnection : ILeaseStore
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(0.5);
@@ -22,6 +23,10 @@ internal sealed class StoreConnection : ILeaseStore
     public event Action? MayHaveForgotten;
 
     public TimeSpan DownUntil { get; set; }
+
+    /// <summary>The kind of change during which the connection breaks next. That call then fails at once, and arrives
+    /// after later calls.</summary>
+    public StoreVerb BreaksAt { get; set; }
 
     public bool IsDurable => true;
 
@@ -48,7 +53,18 @@ internal sealed class StoreConnection : ILeaseStore
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
 
     private ValueTask<StoreReply> ChangeAsync(StoreEffect effect) =>
-        CallAsync(() => _run.Store.Apply(_process, effect), StoreReply.Failed);
+        BreaksAt == effect.Verb ? new(Break(effect))
+        : CallAsync(() => _run.Store.Apply(_process, effect), StoreReply.Failed);
+
+    private StoreReply Break(StoreEffect effect)
+    {
+        BreaksAt = StoreVerb.None;
+        var (now, delay) = (_run.Simulator.Now, _run.Simulator.Between(0, 0.5));
+        _run.Trail?.Add($"the connection of {_process} breaks");
+        _run.History.Outages.Add((now, now + delay, _process));
+        _run.Simulator.After(delay, () => _run.Store.Apply(_process, effect));
+        return StoreReply.Failed;
+    }
 
     private ValueTask<T> CallAsync<T>(Func<T> call, T failure)
     {

@@ -47,7 +47,8 @@ internal sealed record StoredLock
         var supply = new PermitSupply(effect.Limit, 0, others.Sum(static each => each.Permits), others.Count + 1);
         var permits = effect.Lease.IsOfSemaphore ? supply.QuotaFor(effect) : 0;
         var joins = !others.IsEmpty;
-        if (joins && (!IsOfSameKind(effect.Lease) || MayHaveEnded || (effect.Lease.IsOfSemaphore && permits == 0)))
+        if (joins && (!IsOfSameKind(effect.Lease) || MayHaveEnded || (effect.Lease.IsOfSemaphore && permits == 0)
+            || HasUnderAnotherId(effect.Lease)))
         {
             return Refusal(now);
         }
@@ -120,13 +121,17 @@ internal sealed record StoredLock
         }
 
         var isSameGrant = _token == effect.Token.Value;
+        var fits = !effect.Lease.IsOfSemaphore
+            || (Permits + effect.Permits <= effect.Limit && !HasUnderAnotherId(effect.Lease));
         return Leases.IsEmpty
             ? _fence < effect.Token.Value || (isInGrace && isSameGrant)
-            : IsOfSameKind(effect.Lease) && isSameGrant && (isInGrace || Permits + effect.Permits <= effect.Limit);
+            : IsOfSameKind(effect.Lease) && isSameGrant && (isInGrace || fits);
     }
 
     private bool IsOfSameKind(LeaseId id) =>
         id.IsOfGroup && Leases.TrueForAll(each => each.Id.IsOfGroup && each.Id.IsOfSemaphore == id.IsOfSemaphore);
+
+    private bool HasUnderAnotherId(LeaseId id) => Leases.Exists(each => each.Id != id && each.Id.IsSameGroup(id));
 
     private Entry? Find(LeaseId id) => Leases.Find(each => each.Id == id);
 

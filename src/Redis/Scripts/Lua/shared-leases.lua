@@ -71,6 +71,13 @@ function shared_verbs()
     for i, each in ipairs(all) do if each[1] == id then return i end end
   end
 
+  -- The entry of the same lease under another id. A lease gets a new id after a write that may still arrive.
+  local function find_renamed(all, id)
+    for _, each in ipairs(all) do
+      if each[1] ~= id and string.sub(each[1], 1, 16) == string.sub(id, 1, 16) then return each end
+    end
+  end
+
   -- Stores the leases and returns the key's TTL, or deletes the lock if there are none.
   local function write(lock, all, now, limit)
     if not all[1] then redis.call('DEL', lock) return end
@@ -187,7 +194,7 @@ function shared_verbs()
   -- Writes a shared lease, or replaces one. Guarantees: a lease joins only leases of its own kind, and of its own
   -- limit unless one side allows mixed limits. It never exceeds its limit, and never passes a process that has waited
   -- longer, so that writers do not starve. An exclusive lease replaces this service's shared lease only if there is no
-  -- other.
+  -- other. No lease joins itself under another id.
   -- A second result of true says that the lease has its last quota, and the very tokens from first to last.
   -- A third is the first token of a semaphore lease that has joined others.
   function verbs.queue(
@@ -210,6 +217,8 @@ function shared_verbs()
       write(lock, all, now, 0)
       all = nil
     end
+    local renamed = all and shares and find_renamed(all, lease)
+    if renamed then return {HELD_BY_OTHER, renamed[2] - now, 0} end
     if all and all[1] and limit > 0 and stored_limit > 0 and limit ~= stored_limit and not mixes and is_fixed(all) then
       return {OTHER_LIMIT, 0, stored_limit}
     end
@@ -285,7 +294,8 @@ function shared_verbs()
       if limit == 0 or not (asks_mixed or (mixes and not is_fixed_by_others)) then
         limit = limit > 0 and math.min(limit, stored_limit) or stored_limit
       end
-      local fits = stored_limit == 0 or in_use > 0 or (permits > 0 and permits_taken(all) + permits <= limit)
+      local fits = stored_limit == 0 or in_use > 0
+        or (not own and permits > 0 and permits_taken(all) + permits <= limit and not find_renamed(all, lease))
       if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end

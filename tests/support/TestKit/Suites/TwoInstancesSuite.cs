@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -176,6 +177,53 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
             (await observer.GetAsync(Key).Soon()).Holders.Max(static holder => holder.ExpiresIn);
     }
 
+    [SkippableTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task FailedWrite_ThatArrivesAfterItsRetry_AddsNoHolder(LockMode mode)
+    {
+        var other = StartSharing();
+        var store = new LateWriteStore(OpenStore(), static write => write.Verb == StoreVerb.Place);
+        var service = Start(store);
+        var grant = await TakeAfterBackoffAsync(service, mode);
+
+        await store.DeliverAsync();
+
+        Assert.Single((await other.GetAsync(Key).Soon()).Holders);
+        await ReleaseAsync(service, grant);
+        await TakeAsync(other);
+    }
+
+    [SkippableFact]
+    public async Task FailedGrant_ThatArrivesAfterAFurtherPermit_TakesNoPermitBack()
+    {
+        var other = StartSharing();
+        var store = new LateWriteStore(OpenStore(), static write => write.Verb == StoreVerb.Place);
+        var service = Start(store);
+        await TakeAfterBackoffAsync(service, LockMode.Semaphore);
+        await TakeAfterBackoffAsync(service, LockMode.Semaphore);
+
+        await store.DeliverAsync();
+
+        await AssertHasOneFreePermitAsync(other);
+    }
+
+    [SkippableFact]
+    public async Task FailedRenewal_ThatArrivesAfterAFurtherPermit_TakesNoPermitBack()
+    {
+        var other = StartSharing();
+        var store = new LateWriteStore(OpenStore(), static write => write.Verb == StoreVerb.Extend);
+        var service = Start(store);
+        var first = await TakeAsync(service, Request(LockMode.Semaphore) with { Ttl = ShortTtl });
+        Assert.Equal(RenewOutcome.Unavailable, (await service.RenewAsync(Key, first.LeaseId, Ttl).Soon()).Outcome);
+        await TakeAfterBackoffAsync(service, LockMode.Semaphore);
+
+        await store.DeliverAsync();
+
+        await AssertHasOneFreePermitAsync(other);
+    }
+
     /// <summary>Opens the store once more, as another process would.</summary>
     protected abstract ILeaseStore OpenStore();
 
@@ -191,6 +239,26 @@ public abstract class TwoInstancesSuite : IAsyncLifetime
 
     private static async Task ReleaseAsync(LocalLockService service, LockGrant grant) =>
         Assert.Equal(new(ReleaseOutcome.Released), await service.ReleaseAsync(Key, grant.LeaseId).Soon());
+
+    private static async Task AssertHasOneFreePermitAsync(LocalLockService service)
+    {
+        await TakeAsync(service, Request(LockMode.Semaphore));
+        Assert.Equal(LockOutcome.Busy, (await service.AcquireAsync(Key, Request(LockMode.Semaphore)).Soon()).Outcome);
+    }
+
+    private async Task<LockGrant> TakeAfterBackoffAsync(LocalLockService service, LockMode mode)
+    {
+        var taking = TakeAsync(service, Request(mode) with { Wait = Ttl });
+        await Poll.UntilAsync(
+            () =>
+            {
+                _clock.Advance(TimeSpan.FromMilliseconds(10));
+                return taking.IsCompleted;
+            },
+            "a grant",
+            ShortTtl);
+        return await taking;
+    }
 
     private LocalLockService StartSharing()
     {
