@@ -165,7 +165,7 @@ public sealed partial class LockMachine
     internal bool IsKeptOut(RequestId request, TimeSpan now) =>
         IsHeldAt(now) && !AsksForNextWaiter && _queue.Find(request) switch
         {
-            null => true,
+            null => Ended?.Find(request) is not { WasUpgrade: true } || _holders.Count > 1,
             { IsUpgrade: true } => _holders.Count > 1,
             var waiter => !IsNested(waiter.Request),
         };

@@ -87,6 +87,20 @@ public sealed class WaiterAtFailingStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Upgrade_WhoseWaitEndsBetweenTwoPollsAfterAFailedWrite_IsUnavailable()
+    {
+        var lease = (await AcquireAsync(Some.LockRequest(1) with { Mode = LockMode.Upgradeable })).Grant!.LeaseId;
+        var upgrade = Waiting(LockMode.Upgradeable) with { Raises = lease, Wait = TimeSpan.FromMilliseconds(20) };
+        await FailWriteOfAsync(() => AcquireAsync(upgrade));
+        await (await _store.NextAsync()).GoAsync();
+        _clock.Advance(upgrade.Wait);
+
+        var poll = await AcquireAsync(upgrade);
+
+        Assert.Equal((LockOutcome.Unavailable, Cause), (poll.Outcome, poll.Cause));
+    }
+
+    [Fact]
     public async Task Lock_WithoutAKnownHolder_IsNotShownAsFreeIfTheLoadFails()
     {
         var lease = (await AcquireAsync(Some.LockRequest(1))).Grant!.LeaseId;
