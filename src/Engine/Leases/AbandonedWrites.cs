@@ -40,8 +40,8 @@ internal sealed class AbandonedWrites
     }
 
     /// <summary>Adds the leases whose next removal is due to the <see cref="StaleLeases"/> again.</summary>
-    /// <param name="isInUse">Whether a lease is held or being written, so that it must stay.</param>
-    public void RepeatDue(ref StaleLeases stale, Predicate<LeaseId> isInUse, TimeSpan now)
+    /// <param name="isSkipped">Whether a lease is left out of this repetition.</param>
+    public void RepeatDue(ref StaleLeases stale, Predicate<LeaseId> isSkipped, TimeSpan now)
     {
         foreach (var (lease, delay, _) in _writes.FindAll(write => write.Due <= now))
         {
@@ -51,7 +51,7 @@ internal sealed class AbandonedWrites
                 _writes.Add((lease, 2 * delay, now + (2 * delay)));
             }
 
-            if (!stale.Contains(lease.Lease) && !isInUse(lease.Lease))
+            if (!stale.Contains(lease.Lease) && !isSkipped(lease.Lease))
             {
                 stale.Add(lease with { Until = lease.Until + (2 * delay) });
             }

@@ -87,6 +87,28 @@ public sealed class RepeatedWriteTests
         Assert.NotEqual(first.Lease, second);
     }
 
+    /// <summary>The store refuses it beside its retry, but afterwards it joins the leases of other services.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Write_ThatArrivesAfterTheReleaseOfItsRetry_IsReplacedInsteadOfAdopted(LockMode mode)
+    {
+        _rig = new(manualStore: true, durable: true, sharesReaders: true, recordsHolders: true) { Now = _key.Now };
+        _rig.Load(null);
+        var first = FailFirstWrite(mode);
+        var holder = RunFor(0.05).To(1, AnswerKind.Granted).Lease;
+        RunFor(1.5);
+        Assert.DoesNotContain(_calls, static call => call.Verb == StoreVerb.Remove);
+        _key.Run(_rig, rig => rig.Release(holder));
+        _key.GoBackTo(new());
+        _key.Store.Apply(first, _key.Now);
+
+        _rig.Acquire(2, wait: 60);
+
+        RunFor(0).To(2, AnswerKind.Granted);
+        Assert.Equal(first.Lease, Writes[^1].Old);
+    }
+
     [Fact]
     public void Write_ThatArrivesAfterALaterOneHasFailedAndItsWaiterHasLeft_IsRemoved()
     {
