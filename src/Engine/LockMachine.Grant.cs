@@ -467,6 +467,7 @@ public sealed partial class LockMachine
         var grant = GrantState.For(waiter, IsProvisional(waiter, servedAt), deadline);
         var holder = _holders.Admit(waiter, _lease, token, grant);
         holder.GrantedAt = Now;
+        holder.IsGrantedHere = true;
         holder.IsWithinLimits = _limits.Allows(waiter.Request.Ttl);
         holder.HasAskedBefore = HasAskedBefore(waiter, servedAt);
         _presumedExpiries?.Confirm(_decision, Now);

@@ -55,6 +55,9 @@ internal sealed class Holder
     /// <summary>See <see cref="LockRequest.AllowMixedLimits"/>.</summary>
     public bool MixesLimits;
 
+    /// <summary>Whether this machine admitted it, instead of recovering it.</summary>
+    public bool IsGrantedHere;
+
     /// <summary>Whether this machine granted it a TTL within its limits. Any other holder may have got its TTL under
     /// other limits.</summary>
     public bool IsWithinLimits;

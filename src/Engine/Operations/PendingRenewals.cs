@@ -155,6 +155,18 @@ internal struct PendingRenewals
         }
     }
 
+    /// <summary>Answers the acquires and confirmations of holders that only a journal has named, because the store
+    /// admits no new holder. The activation that recorded them may have been refused too.</summary>
+    public void FailGrantsOfRecovered(Holders holders, Decision decision)
+    {
+        var grants = _calls.Take(call => (!call.Request.IsNone || call.Confirmation is { IsClaim: false })
+            && holders.Find(call.Holder) is { IsGrantedHere: false });
+        foreach (var asked in grants)
+        {
+            decision.Reply(asked.Call, AnswerKind.Unavailable, asked.Request);
+        }
+    }
+
     /// <summary>Answers all calls, because the lease has ended.</summary>
     public void OnLeaseEnded(EndReason reason, Decision decision)
     {

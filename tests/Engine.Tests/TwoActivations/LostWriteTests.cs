@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
@@ -101,6 +102,30 @@ public class LostWriteTests : GrainAndStandby
         Key.Run(Grain, static _ => []).To(3, AnswerKind.Granted);
     }
 
+    /// <summary>The journal lists a new holder until the next write, although the store has admitted none.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    public void Holder_ThatAnotherActivationHasRecordedButNotAdmitted_IsNotAdmittedHere(LockMode mode, bool confirms)
+    {
+        var first = Hold(Standby, Request(1, mode));
+        var request = Request(2, mode) with { NeedsConfirm = confirms, AlwaysConfirms = confirms };
+        Standby.Acquire(request, Some.Lease(2));
+        Key.Store.Apply(Standby.Effect, Key.Now);
+        var next = Key.Start();
+
+        var answers = RunInGracePeriod(next, next.Acquire(request, Some.Lease(3)));
+        if (answers is [{ Kind: AnswerKind.Granted, Confirmed: false } offer])
+        {
+            answers = RunInGracePeriod(next, next.Confirm(offer.Lease, request.Id));
+        }
+
+        answers.Only(AnswerKind.Unavailable);
+        RunInGracePeriod(next, next.Renew(first)).Only(AnswerKind.Renewed);
+    }
+
     [Fact]
     public void ProxiedWaiter_ThatHasSeenTheStoreFail_ReentersOnlyProvisionally()
     {
@@ -130,5 +155,17 @@ public class LostWriteTests : GrainAndStandby
         var pushed = Grain.AnswerFrom(Key.Store).To(3, AnswerKind.Granted);
 
         Assert.True(pushed.NeedsProxyConfirm);
+    }
+
+    private Answer[] RunInGracePeriod(Rig rig, Answer[] answers)
+    {
+        while (rig.Effect.Verb != StoreVerb.None)
+        {
+            var isExtended = rig.Effect is { Verb: StoreVerb.Extend, Ttl.Ticks: > 0 }
+                && Key.Store.Apply(rig.Effect, Key.Now).Outcome == StoreOutcome.Done;
+            answers = [.. answers, .. isExtended ? rig.ExtendedForHoldersOnly() : rig.AnswerFrom(Key.Store)];
+        }
+
+        return answers;
     }
 }

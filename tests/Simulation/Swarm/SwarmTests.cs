@@ -41,6 +41,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "27831038 --only ProtocolCallers,DirectCallers,Permits,SharedScopes,SecondSilo,SiloPauses,ThirdPartyLocks,"
         + "CoincidingFaults")]
     [InlineData("8303184")]
+    [InlineData(
+        "1079148 --only GrainCallers,Readers,SharedScopes,Revokes,LongIdleTimes,SecondSilo,ThirdSilo,FastDetection,"
+        + "LoadBeforeWrite,SiloKills,DataLoss,LostMessages,RepeatedMessages,AnyActivation,FaultsAfterRecovery")]
     [InlineData("14229080 --only Upgrades,ShortTtls,SecondSilo,StoreTimeouts")]
     [InlineData("5571948 --only NestedScopes,SecondSilo,ThirdSilo,StoreCuts,LostMessages,AnyActivation")]
     [InlineData(
