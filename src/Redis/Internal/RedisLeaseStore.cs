@@ -390,7 +390,11 @@ internal sealed class RedisLeaseStore
                 // A flush closes no connection. A server that evicts restores leases only in a grace period, and a silo
                 // must know of the loss before it admits a holder to a restored lease.
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                reply = Grace.IsInGracePeriod(renewal.Keys[0]) ? reply.InGracePeriod(effect) : reply;
+            }
+
+            if (effect.Lease.IsOfGroup && Grace?.IsInGracePeriod(renewal.Keys[0]) == true)
+            {
+                reply = reply.InGracePeriod(effect);
             }
 
             if (reply.Outcome == StoreOutcome.Done && MayGrantAtNewMaster(renewal, effect))

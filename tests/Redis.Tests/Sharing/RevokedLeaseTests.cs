@@ -90,6 +90,34 @@ public sealed class RevokedLeaseTests
             await holder.AcquireAsync(key, LockRequests.In(mode) with { Wait = TimeSpan.Zero }).Soon();
     }
 
+    /// <summary>A standby that has started after the data loss restores nothing, so its writes need the lease to exist.
+    /// </summary>
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task SharedLease_ThatAStandbyExtends_AdmitsNoHolderInTheGracePeriod(bool hasPermits)
+    {
+        await using var pair = await ReplicatedRedis.StartAsync();
+        await using var address = RedisPath.To(pair.Master);
+        await using var rig = new RedisRig { Servers = [] };
+        var store = rig.Store(Over(address));
+        var write = SharedLeaseWrites.Place(hasPermits);
+        Assert.Equal(StoreOutcome.Done, (await store.PlaceAsync(Key, write)).Outcome);
+        var extension = SharedLeaseWrites.Join(write, atStandby: true);
+        Assert.False((await store.ExtendAsync(Key, extension)).AdmitsNoHolder);
+        await pair.UntilCaughtUpAsync();
+        await pair.FailOverAsync();
+        address.LeadTo(pair.Master);
+        await Poll.UntilAsync(
+            async () => (await store.ExtendAsync(Key, SharedLeaseWrites.Join(write, atStandby: false))).AdmitsNoHolder,
+            "the grace period",
+            TimeSpan.FromSeconds(30));
+
+        var reply = await store.ExtendAsync(Key, extension);
+
+        Assert.Equal((StoreOutcome.Done, true), (reply.Outcome, reply.AdmitsNoHolder));
+    }
+
     /// <summary>A process may revoke before its first probe has read the marker. Here no probe can read it, so the
     /// process has no earlier marker to compare with that of the new master.</summary>
     [RedisFact]

@@ -70,9 +70,9 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             return StoreReply.Failed;
         }
 
-        return !Reclaims(effect) ? reply
-            : isRefusedEarly ? await ExtendAsync(key, effect)
-            : reply.InGracePeriod(effect);
+        return isRefusedEarly && Reclaims(effect) ? await ExtendAsync(key, effect)
+            : _grace.Left() > TimeSpan.Zero && effect.Ttl > TimeSpan.Zero ? reply.InGracePeriod(effect)
+            : reply;
     }
 
     public async ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)

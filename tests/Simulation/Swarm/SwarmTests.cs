@@ -42,6 +42,10 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "CoincidingFaults")]
     [InlineData("8303184")]
     [InlineData(
+        "2015516 --only GrainCallers,HttpCallers,Readers,Permits,SharedScopes,Revokes,SecondSilo,ThirdSilo,"
+        + "FastDetection,SiloKills,SiloPauses,DataLoss,Failovers,LostMessages,RepeatedMessages,AnyActivation,"
+        + "CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
         "1079148 --only GrainCallers,Readers,SharedScopes,Revokes,LongIdleTimes,SecondSilo,ThirdSilo,FastDetection,"
         + "LoadBeforeWrite,SiloKills,DataLoss,LostMessages,RepeatedMessages,AnyActivation,FaultsAfterRecovery")]
     [InlineData("14229080 --only Upgrades,ShortTtls,SecondSilo,StoreTimeouts")]
