@@ -55,9 +55,15 @@ public sealed class TraceTests
 
         await UntilPolledAsync(2);
 
-        Assert.Empty(spans.Select(static span => $"{span.OperationName} {span.GetTagItem("lock.store.verb")}"));
+        Assert.Empty(spans.Where(span => !IsOfAnEarlierTest(span))
+            .Select(static span => $"{span.OperationName} {span.GetTagItem("lock.store.verb")}"));
         await end.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+
+        // The listener hears the whole process, where the service of an earlier test may still repeat a removal.
+        bool IsOfAnEarlierTest(Activity span) => span.GetTagItem("server.port") is int port
+            ? rig.Servers.All(server => server.Port != port)
+            : span.GetTagItem("lock.key") is string and not "leader";
 
         async Task UntilPolledAsync(int times)
         {
