@@ -22,7 +22,9 @@ internal sealed class Activation(ILeaseStore store, LockKey key)
 
     public List<Answer> Answers { get; } = [];
 
-    private Moment Now => new(_clock, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() * 1000);
+    /// <summary>The wall clock moves too, so that a write after a backoff gets a token well above the last.</summary>
+    private Moment Now =>
+        new(_clock, (TimeProvider.System.GetUtcNow() + _clock).ToUnixTimeMilliseconds() * 1000);
 
     public bool HasGranted(LockRequest request) => GrantOf(request).Kind == AnswerKind.Granted;
 
