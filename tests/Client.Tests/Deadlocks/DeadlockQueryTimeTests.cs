@@ -37,4 +37,32 @@ public sealed class DeadlockQueryTimeTests : DeadlockTestBase
         // The service remembers each wait for two pauses and a second.
         Assert.Equal((1_500, 3_000, 21_000), (queries[0].RememberFor, queries[3].RememberFor, queries[^1].RememberFor));
     }
+
+    /// <summary>The newest request of a cycle is its victim. A caller that stalls once its request is queued must not
+    /// seem newer than one that has asked meanwhile.</summary>
+    [Fact]
+    public async Task Query_OfACallerThatStalledAfterSending_HasTheTimeOfItsRequest()
+    {
+        var asked = Clock.GetUtcNow();
+        var reported = new HashSet<DateTimeOffset>();
+        var service = Interposed.Before(Service, (method, arguments) =>
+        {
+            if (method == nameof(ILockService.AcquireAsync) && arguments.Contains((LockKey)"b"))
+            {
+                Clock.Advance(Step);
+            }
+
+            reported.UnionWith(arguments.OfType<DeadlockQuery>().Select(static query => query.AskedAt));
+            return null;
+        });
+        using var client = new LockClient(service, time: Clock);
+        var other = await Service.AcquireAsync("b", Some.LockRequest(1, ttl: 600));
+        var wait = TakeAsync(client, Task.CompletedTask, ["a", "b"]);
+
+        Inline.Run(() => Clock.Advance(1));
+
+        await Service.ReleaseAsync("b", other.Grant!.LeaseId);
+        Assert.True(await wait.Soon());
+        Assert.Equal([asked], reported);
+    }
 }

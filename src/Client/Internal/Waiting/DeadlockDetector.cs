@@ -61,6 +61,9 @@ internal sealed class DeadlockDetector : IDisposable
         CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+
+        // Read before the request is sent, so that one which is queued later is also newer.
+        var askedAt = runtime.Time.GetUtcNow();
         var asked = runtime.Service.AcquireAsync(key, request, either.Token);
         if (asked.IsCompleted)
         {
@@ -68,7 +71,7 @@ internal sealed class DeadlockDetector : IDisposable
         }
 
         using var detector = new DeadlockDetector(runtime, key, request.Id, flow, either);
-        BackgroundWork.Run(() => detector.RunAsync(patience), runtime.Log.BackgroundWorkFailed);
+        BackgroundWork.Run(() => detector.RunAsync(askedAt, patience), runtime.Log.BackgroundWorkFailed);
         try
         {
             return await asked.ConfigureAwait(false);
@@ -93,10 +96,9 @@ internal sealed class DeadlockDetector : IDisposable
         }
     }
 
-    private async Task RunAsync(TimeSpan requested)
+    private async Task RunAsync(DateTimeOffset asked, TimeSpan requested)
     {
         var token = _over.Token;
-        var asked = _runtime.Time.GetUtcNow();
         var pause = FirstCheck;
         var patience = _runtime.DeadlockTime.For(requested, _begun);
 
