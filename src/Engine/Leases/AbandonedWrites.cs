@@ -16,8 +16,8 @@ internal sealed class AbandonedWrites
     /// </summary>
     public void Add(in StaleLeases.Entry lease, TimeSpan now)
     {
-        var id = lease.Lease;
-        _writes.RemoveAll(write => write.Due + LastDelay < now || write.Lease.Lease == id);
+        Forget(lease.Lease);
+        _writes.RemoveAll(write => write.Due + LastDelay < now);
         _writes.Add((lease, FirstDelay, now + FirstDelay));
     }
 

@@ -245,9 +245,9 @@ internal struct Lease
 
     public void On(LeaseEvent change) => Knowledge = Knowledge.After(change);
 
-    /// <summary>Lets the next extension shorten a shared lease. The store does that only while it changes the id, so a
-    /// call that arrives late cannot undo a later extension.</summary>
-    public void BeginShortening(TimeSpan ttl, Moment now)
+    /// <summary>Lets the next extension give a shared lease a new id, and a TTL that may be shorter. The store shortens
+    /// a lease only while it changes the id, so a call that arrives late cannot undo a later extension.</summary>
+    public void BeginRenaming(TimeSpan ttl, Moment now)
     {
         Former = Id;
         Id = Id.OfNextProcess((ushort)now.UnixMicroseconds);

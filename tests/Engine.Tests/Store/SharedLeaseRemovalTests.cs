@@ -90,6 +90,34 @@ public class SharedLeaseRemovalTests
         rig.Placed(permits: written.Permits).Only(AnswerKind.Granted);
     }
 
+    /// <summary>The store refuses each removal of a write that has never arrived. That must not use up the retries of
+    /// the held lease.</summary>
+    [Fact]
+    public void Renewal_ThatIsRefusedAfterTheRemovalsOfAFailedWrite_IsRetried()
+    {
+        _rig.Machine = new(StoreMode.Silo, LockLimits.Default) { SharesReaders = true };
+        _rig.Load(null);
+        _rig.Read(1, ttl: 60);
+        var failed = _rig.Effect.Lease;
+        _rig.Failed();
+        _rig.Read(2, ttl: 60, wait: 10);
+        _rig.AdvanceTo(_rig.Deadline);
+        var held = _rig.Effect;
+        var reader = _rig.Placed().Only(AnswerKind.Granted).Lease;
+        for (var round = 0; round < 3; round++)
+        {
+            _rig.AdvanceTo(_rig.Deadline);
+            Assert.Equal((StoreVerb.Remove, failed), (_rig.Effect.Verb, _rig.Effect.Lease));
+            _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 50);
+        }
+
+        _rig.Renew(reader, ttl: 120);
+        _rig.Refused(StoreRefusalKind.HeldByOther, heldFor: 50);
+        _rig.Load(Rig.Foreign with { Lease = held.Lease, Token = held.Token });
+
+        Assert.Equal(AnswerKind.Renewed, Assert.Single(_rig.Placed(), static answer => !answer.Call.IsNone).Kind);
+    }
+
     /// <summary>Returns the remaining reader.</summary>
     private LeaseId BeginShorteningAfterAFailedRenewal()
     {
