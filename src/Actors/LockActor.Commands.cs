@@ -317,10 +317,10 @@ public sealed partial class LockActor
             static (in answer, _) => Replies.ToCancel(answer),
             cancellationToken);
 
-    /// <inheritdoc cref="IReportsTimeouts.TimeOutAsync"/>
-    internal ValueTask<CancelOutcome> TimeOutAsync(RequestId request) => RunAsync(
-        request,
-        static (machine, call, it, now) => machine.Cancel(call, it, isTimeout: true, now),
+    /// <summary>Cancels a request, which may be a timeout.</summary>
+    internal ValueTask<CancelOutcome> CancelBecauseAsync(RequestId request, CancelReason reason) => RunAsync(
+        (request, reason),
+        static (machine, call, it, now) => machine.Cancel(call, it.request, it.reason, now),
         static (in answer, _) => Replies.ToCancel(answer),
         CancellationToken.None);
 

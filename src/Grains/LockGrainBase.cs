@@ -136,7 +136,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             return new(CancelOutcome.Unknown);
         }
 
-        return TimedOutCancelEncoding.IsTimeoutOf(requestId) ? Actor.TimeOutAsync(request) : Actor.CancelAsync(request);
+        return Actor.CancelBecauseAsync(request, TimedOutCancelEncoding.ReasonOf(requestId));
     }
 
     public virtual ValueTask DetachAsync(Guid requestId, long ask)

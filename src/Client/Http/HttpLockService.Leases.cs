@@ -102,13 +102,13 @@ public sealed partial class HttpLockService
     /// <inheritdoc/>
     public ValueTask<CancelOutcome> CancelAsync(
         LockKey key, RequestId request, CancellationToken cancellationToken = default) =>
-        CancelAsync(key, request, isTimeout: false, cancellationToken);
+        CancelAsync(key, request, CancelReason.Cancelled, cancellationToken);
 
-    ValueTask<CancelOutcome> IReportsTimeouts.TimeOutAsync(LockKey key, RequestId request) =>
-        CancelAsync(key, request, isTimeout: true, CancellationToken.None);
+    ValueTask<CancelOutcome> IReportsTimeouts.TimeOutAsync(LockKey key, RequestId request, CancelReason reason) =>
+        CancelAsync(key, request, reason, CancellationToken.None);
 
     private async ValueTask<CancelOutcome> CancelAsync(
-        LockKey key, RequestId request, bool isTimeout, CancellationToken cancellationToken)
+        LockKey key, RequestId request, CancelReason reason, CancellationToken cancellationToken)
     {
         if (request.IsNone)
         {
@@ -116,11 +116,7 @@ public sealed partial class HttpLockService
         }
 
         var body = HttpSender.ContentOf(new CancelBody { RequestId = request.Reveal() }, WireJson.Default.CancelBody);
-        if (isTimeout)
-        {
-            body.Headers.Add(CancelReasonHeader.Name, CancelReasonHeader.Timeout);
-        }
-
+        CancelReasonHeader.Write(body.Headers, reason);
         var answer = await _calls
             .SendAsync(HttpMethod.Post, $"{HttpSender.PathOf(key)}/cancel", body, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);

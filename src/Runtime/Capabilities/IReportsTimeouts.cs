@@ -6,11 +6,12 @@ internal interface IReportsTimeouts
 {
     /// <summary>Cancels a request, as a timeout if it is one and the service can be told. It does not look behind a
     /// decorator, which must see every cancellation.</summary>
-    static ValueTask<CancelOutcome> CancelAsync(ILockService service, LockKey key, RequestId request, bool isTimeout) =>
-        isTimeout && service is IReportsTimeouts reporting
-            ? reporting.TimeOutAsync(key, request)
+    static ValueTask<CancelOutcome> CancelAsync(
+        ILockService service, LockKey key, RequestId request, CancelReason reason) =>
+        reason != CancelReason.Cancelled && service is IReportsTimeouts reporting
+            ? reporting.TimeOutAsync(key, request, reason)
             : service.CancelAsync(key, request, CancellationToken.None);
 
-    /// <summary>Has the effect of <see cref="ILockService.CancelAsync"/>, but is reported as a timeout.</summary>
-    ValueTask<CancelOutcome> TimeOutAsync(LockKey key, RequestId request);
+    /// <summary>Cancels a request as <see cref="ILockService.CancelAsync"/> does, for one kind of timeout.</summary>
+    ValueTask<CancelOutcome> TimeOutAsync(LockKey key, RequestId request, CancelReason reason);
 }

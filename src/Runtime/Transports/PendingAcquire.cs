@@ -262,7 +262,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     /// <param name="cause">Why the lock could not be granted to any client; null if another client held it.</param>
     private async ValueTask<AcquireReply> GiveUpAsync(string? cause)
     {
-        var undo = UndoAsync(isTimeout: true);
+        var undo = UndoAsync(request.OutlivesCall ? CancelReason.ProxyTimeout : CancelReason.Timeout);
         if (cause is null)
         {
             return new(await undo.ConfigureAwait(false) ? LockOutcome.TimedOut : LockOutcome.Unavailable);
@@ -288,10 +288,10 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
 
     /// <summary>Cancels the request at the service, with a timeout of its own.</summary>
     /// <returns>Whether the service acknowledged the cancellation. Never throws.</returns>
-    private async Task<bool> UndoAsync(bool isTimeout = false)
+    private async Task<bool> UndoAsync(CancelReason reason = CancelReason.Cancelled)
     {
         var isUndone = await new BestEffortRetry(time, UndoTimeout).RunAsync(
-            async () => await IReportsTimeouts.CancelAsync(service, key, request.Id, isTimeout).ConfigureAwait(false)
+            async () => await IReportsTimeouts.CancelAsync(service, key, request.Id, reason).ConfigureAwait(false)
                 != CancelOutcome.Unavailable,
             static _ => { }).ConfigureAwait(false);
         if (!isUndone)

@@ -109,8 +109,10 @@ internal sealed partial class LockApi
         {
             var caller = Admission.CallerOf(context);
             var request = IdOf(caller, asked);
-            var isTimeout = context.Request.Headers[CancelReasonHeader.Name] == CancelReasonHeader.Timeout;
-            var outcome = await IReportsTimeouts.CancelAsync(service, key, request, isTimeout).ConfigureAwait(false);
+            var headers = context.Request.Headers;
+            var reason = CancelReasonHeader.Read(
+                headers[CancelReasonHeader.Name], headers[CancelReasonHeader.SenderName]);
+            var outcome = await IReportsTimeouts.CancelAsync(service, key, request, reason).ConfigureAwait(false);
             tenants.UsageOf(caller)?.OnCancelled(key, request);
             var status = outcome == CancelOutcome.Unavailable
                 ? StatusCodes.Status503ServiceUnavailable

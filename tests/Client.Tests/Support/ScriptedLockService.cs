@@ -4,7 +4,7 @@ namespace LockActors.Client.Tests;
 
 /// <summary>A lock service whose attempts are answered as the test tells it to, and which writes down when it was
 /// asked. Grants everything unless told otherwise.</summary>
-internal sealed class ScriptedLockService : ILockService
+internal sealed class ScriptedLockService : ILockService, IReportsTimeouts
 {
     private readonly SimClock _clock;
     private long _tokens;
@@ -39,6 +39,8 @@ internal sealed class ScriptedLockService : ILockService
     public List<LockRequest> Acquires { get; } = [];
 
     public List<RequestId> Cancels { get; } = [];
+
+    public List<CancelReason> Timeouts { get; } = [];
 
     /// <summary>When each renewal was asked for.</summary>
     public List<TimeSpan> Renewals { get; } = [];
@@ -122,6 +124,12 @@ internal sealed class ScriptedLockService : ILockService
     {
         Cancels.Add(request);
         return OnCancel();
+    }
+
+    public ValueTask<CancelOutcome> TimeOutAsync(LockKey key, RequestId request, CancelReason reason)
+    {
+        Timeouts.Add(reason);
+        return CancelAsync(key, request);
     }
 
     public ValueTask<RevokeOutcome> RevokeAsync(

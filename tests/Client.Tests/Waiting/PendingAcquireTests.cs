@@ -66,6 +66,20 @@ public sealed class PendingAcquireTests
         Assert.Equal(outcome, (await acquire.Soon()).Outcome);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Wait_ThatEnds_IsTheTimeoutOfAProxyIfItsCallerMayRepeatIt(bool outlivesCall)
+    {
+        _service.OnAcquire = (_, _) => new(Queued);
+
+        var acquire = AcquireAsync(Some.LockRequest(1, wait: 1) with { OutlivesCall = outlivesCall });
+        _clock.Advance(20);
+
+        Assert.Equal(LockOutcome.TimedOut, (await acquire.Soon()).Outcome);
+        Assert.Equal([outlivesCall ? CancelReason.ProxyTimeout : CancelReason.Timeout], _service.Timeouts);
+    }
+
     [Fact]
     public async Task Wait_ThatEndsWhileTheStoreFails_IsToldTheCauseAQuarterOfASecondLater()
     {

@@ -140,7 +140,8 @@ internal sealed class Rig
     public Answer[] LetExpire(LeaseId lease, int? hold = null) => Follow(Machine.LetExpire(
         NextCall(), lease, hold is { } number ? Some.Request(number) : null, Moment));
 
-    public Answer[] Cancel(int request) => Follow(Machine.Cancel(NextCall(), Some.Request(request), Moment));
+    public Answer[] Cancel(int request, CancelReason reason = CancelReason.Cancelled) =>
+        Follow(Machine.Cancel(NextCall(), Some.Request(request), reason, Moment));
 
     public Answer[] Revoke(FencingToken? token = null) => Follow(Machine.Revoke(NextCall(), token, Moment));
 

@@ -59,9 +59,10 @@ public sealed class TextContextTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Timeout_SendsOnlyText()
     {
-        await ((IReportsTimeouts)_service).TimeOutAsync("k", Some.Request(1));
+        await ((IReportsTimeouts)_service).TimeOutAsync("k", Some.Request(1), CancelReason.ProxyTimeout);
 
         AssertWasText("lockactors.timed-out");
+        AssertWasText("lockactors.timed-out-at-proxy");
     }
 
     [Fact]

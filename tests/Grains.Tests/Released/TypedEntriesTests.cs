@@ -41,7 +41,7 @@ public sealed class TypedEntriesTests(OneSilo silo) : IClassFixture<OneSilo>
         Assert.Equal(Id, ConfirmEncoding.Hold?.Value);
         Assert.True(LetExpireEncoding.TryRead(TimeSpan.Zero, out var hold) && hold?.Value == Id);
         Assert.True(ServedElsewhereEncoding.IsMarked(Id));
-        Assert.True(TimedOutCancelEncoding.IsTimeoutOf(Id));
+        Assert.Equal(CancelReason.Timeout, TimedOutCancelEncoding.ReasonOf(Id));
         Assert.True(StoreCheckEncoding.IsCurrent);
     }
 

@@ -59,8 +59,27 @@ public sealed class FailedRequestTests
         await client.AcquireAsync("k", Some.LockRequest(1, ttl: 600));
         await client.AcquireAsync("k", Some.LockRequest(2, wait: 600, hold: 0));
 
-        await IReportsTimeouts.CancelAsync(client, "k", Some.Request(2), isTimeout);
+        await IReportsTimeouts.CancelAsync(
+            client, "k", Some.Request(2), isTimeout ? CancelReason.Timeout : CancelReason.Cancelled);
 
         Assert.Equal(new FailureCounts(timedOut, cancelled, 0, 0), (await service.OverviewAsync()).Failures);
+    }
+
+    [Theory]
+    [InlineData(true, CancelOutcome.Unavailable, RenewOutcome.Renewed)]
+    [InlineData(false, CancelOutcome.Cancelled, RenewOutcome.Lost)]
+    public async Task Timeout_OverHttp_LeavesAConfirmedGrantIfAProxyReportsIt(
+        bool isProxy, CancelOutcome cancelled, RenewOutcome renewed)
+    {
+        using var service = new LocalLockService(time: _clock);
+        await using var server = await RunningServer.StartAsync(service);
+        using var client = PatientHttp.Connect(server.Address);
+        var grant = (await client.AcquireAsync("k", Some.LockRequest(1, ttl: 600))).Grant!;
+
+        var outcome = await IReportsTimeouts.CancelAsync(
+            client, "k", Some.Request(1), isProxy ? CancelReason.ProxyTimeout : CancelReason.Timeout);
+
+        Assert.Equal(cancelled, outcome);
+        Assert.Equal(renewed, (await client.RenewAsync("k", grant.LeaseId, grant.Ttl)).Outcome);
     }
 }
