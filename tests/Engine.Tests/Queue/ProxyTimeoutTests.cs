@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>A server reports the timeout of its client's request, which that client may have repeated elsewhere.
@@ -43,6 +45,31 @@ public sealed class ProxyTimeoutTests
         rig.Load(Rig.Foreign).Only(AnswerKind.Unavailable);
 
         Assert.Equal(StoreVerb.None, rig.Effect.Verb);
+    }
+
+    [Theory]
+    [InlineData(false, AnswerKind.Cancelled)]
+    [InlineData(true, AnswerKind.Unavailable)]
+    public void Hold_OfAConfirmedScope_EndsOnlyIfItIsUnconfirmed(bool isConfirmed, AnswerKind answer)
+    {
+        var key = new Activations();
+        var rig = key.Start();
+        var lease = key.Run(rig, static each => each.Acquire(1, scope: "a")).Only(AnswerKind.Granted).Lease;
+        var late = Some.LockRequest(2) with
+        {
+            ReentrancyScope = Some.Scope("a"),
+            AlwaysConfirms = true,
+            IsOverdue = true,
+        };
+        Assert.False(key.Run(rig, each => each.Acquire(late)).Only(AnswerKind.Granted).Confirmed);
+        if (isConfirmed)
+        {
+            key.Run(rig, each => each.Confirm(lease, late.Id));
+        }
+
+        key.Run(rig, static each => each.Cancel(2, CancelReason.ProxyTimeout)).Only(answer);
+
+        key.Run(rig, each => each.Renew(lease)).Only(AnswerKind.Renewed);
     }
 
     [Fact]
