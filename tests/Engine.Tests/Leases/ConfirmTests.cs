@@ -62,14 +62,18 @@ public class ConfirmTests
 
     /// <summary>The activation before may have let it expire, and have granted its share to another client.</summary>
     [Theory]
-    [InlineData(LockMode.Upgradeable, 0, AnswerKind.Lost)]
-    [InlineData(LockMode.Semaphore, 2, AnswerKind.Lost)]
-    [InlineData(LockMode.Shared, 0, AnswerKind.Renewed)]
-    public void Confirm_OfAShareAfterACrash_CountsOnlyForAReader(LockMode mode, int limit, AnswerKind expected)
+    [InlineData(LockMode.Upgradeable, 0, false, AnswerKind.Lost)]
+    [InlineData(LockMode.Semaphore, 2, false, AnswerKind.Lost)]
+    [InlineData(LockMode.Shared, 0, false, AnswerKind.Renewed)]
+    [InlineData(LockMode.Upgradeable, 0, true, AnswerKind.Unavailable)]
+    [InlineData(LockMode.Semaphore, 2, true, AnswerKind.Unavailable)]
+    [InlineData(LockMode.Shared, 0, true, AnswerKind.Renewed)]
+    public void Confirm_OfAShareAfterACrash_CountsOnlyForAReader(
+        LockMode mode, int limit, bool isOnSilo, AnswerKind expected)
     {
         var before = new Rig();
         var lease = before.Acquire(1, mode: mode, limit: limit).Only(AnswerKind.Granted).Lease;
-        var after = new Rig(durable: true);
+        var after = new Rig(durable: true, sharesReaders: !isOnSilo);
         after.Load(before.Machine.Leave(before.Now).Lease);
 
         after.Confirm(lease).Only(expected);
