@@ -35,6 +35,18 @@ public sealed class MigratedStateTests
         _rig.Advance(0.3).Only(isHolder ? AnswerKind.Unavailable : AnswerKind.TimedOut);
     }
 
+    [Theory]
+    [InlineData(1, AnswerKind.Unavailable)]
+    [InlineData(2, AnswerKind.Queued)]
+    public void Request_WhoseLongPollEndsBeforeTheLoad_IsNotQueuedIfItHoldsTheLock(int request, AnswerKind answer)
+    {
+        _rig.Acquire(1);
+        _rig.TakeOver(_rig.Leave());
+        Assert.Empty(_rig.Acquire(request, wait: 5, hold: 1));
+
+        _rig.Advance(1.1).Only(answer);
+    }
+
     [Fact]
     public void Holder_ThatRepeatsItsRequestAfterItWasUnavailable_GetsItsGrantOnceTheKeyIsLoaded()
     {

@@ -93,6 +93,11 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "5618216 --only GrainCallers,Readers,SharedScopes,SavedLocks,Handoffs,Queries,ThirdSilo,WebSilo,"
         + "LoadBeforeWrite,SiloCuts,LateMessages,RepeatedMessages,AnyActivation")]
+    [InlineData("21135410 --only Upgrades,SecondSilo,OwnStore,AnyActivation,ClockErrors")]
+    [InlineData("21128893 --only Permits,SecondSilo,OwnStore,RepeatedMessages,AnyActivation")]
+    [InlineData("21163305 --only ProtocolCallers,ThirdSilo,WebSilo,FastDetection,OwnStore,SiloCuts")]
+    [InlineData(
+        "21147992 --only ProtocolCallers,Upgrades,SecondSilo,ThirdSilo,WebSilo,Shutdowns,StoreStalls,CoincidingFaults")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
