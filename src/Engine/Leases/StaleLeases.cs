@@ -80,6 +80,9 @@ internal struct StaleLeases
 
     public readonly bool Contains(LeaseId lease) => _entries?.Exists(entry => entry.Lease == lease) ?? false;
 
+    public readonly Entry? Find(LeaseId lease) =>
+        _entries?.FindIndex(entry => entry.Lease == lease) is >= 0 and var at ? _entries[at] : null;
+
     public readonly void Clear(LeaseId lease)
     {
         for (var i = 0; i < Count; i++)

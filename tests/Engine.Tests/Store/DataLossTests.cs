@@ -34,6 +34,62 @@ public class DataLossTests
     }
 
     [Fact]
+    public void Lease_WhoseRenewalPrecededTheLoss_IsReportedIfItCannotBeRestored()
+    {
+        var client = new Listener();
+        _rig.Acquire(Some.LockRequest(1) with { LossListener = client });
+        _rig.Placed();
+        _rig.Renew(1);
+        _rig.Reclaim();
+        _rig.Placed().Only(AnswerKind.Renewed);
+
+        Assert.Single(_rig.Refused(StoreRefusalKind.HeldByOther), answer => answer.Caller == client);
+    }
+
+    [Fact]
+    public void RecoveredLease_WhoseClaimPrecededTheLoss_IsRestored()
+    {
+        var rig = new Rig(manualStore: true, durable: true);
+        rig.Load(Rig.Foreign, fence: 70);
+        rig.Renew(Rig.Foreign.Lease);
+        rig.Reclaim();
+
+        rig.Placed().Only(AnswerKind.Renewed);
+
+        Assert.Equal((StoreVerb.Extend, true), (rig.Effect.Verb, rig.Machine.MayHaveLostLease));
+    }
+
+    [Fact]
+    public void Lease_WhoseRemovalPrecededTheLoss_IsRemovedAgain()
+    {
+        _rig.Acquire(1);
+        _rig.Placed();
+        _rig.Release(1);
+        _rig.Reclaim();
+
+        _rig.Placed();
+
+        Assert.Equal((StoreVerb.Remove, Some.Lease(1)), (_rig.Effect.Verb, _rig.Effect.Lease));
+    }
+
+    [Fact]
+    public void Lease_ThatWasReleasedAfterItsRestoreHadFailed_IsRemovedAgainInCaseThatArrives()
+    {
+        var rig = Rig.OnStore(sharesReaders: true);
+        rig.Acquire(1);
+        rig.Placed();
+        rig.Reclaim();
+        rig.Failed();
+        rig.Release(1);
+        rig.Advance(0.1);
+        rig.Refused(StoreRefusalKind.Absent);
+
+        rig.Advance(1);
+
+        Assert.Equal((StoreVerb.Remove, Some.Lease(1)), (rig.Effect.Verb, rig.Effect.Lease));
+    }
+
+    [Fact]
     public void Lease_ThatWasReleased_IsRemovedAgain()
     {
         _rig.Acquire(1);
