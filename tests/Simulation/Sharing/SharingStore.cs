@@ -61,6 +61,9 @@ internal sealed class SharingStore(Simulator simulator, SharingHistory history, 
             history.RefusedRestores.Add((now, process));
         }
 
+        reply = effect is { Verb: StoreVerb.Extend, Ttl.Ticks: > 0 } && GraceLeft > TimeSpan.Zero
+            ? reply.InGracePeriod(effect)
+            : reply;
         trail?.Add($"{process}: {(effect.Shortens ? "Shorten" : effect.Verb)} for {effect.Ttl.TotalSeconds:0.0}: "
             + $"{reply.Outcome} {reply.Refusal.Kind}, {Describe(_lock)}");
         return reply;
