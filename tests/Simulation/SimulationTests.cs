@@ -18,6 +18,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("40502308")]
     [InlineData("50000001-50000100")]
     [InlineData("50001180")]
+    [InlineData("51000567")]
     [InlineData("60000001-60000030")]
     [InlineData("60382115")]
     [InlineData("60382232")]

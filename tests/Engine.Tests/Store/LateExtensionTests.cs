@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>An extension of a shared lease has failed in a process without a server, and may still arrive.</summary>
@@ -44,6 +46,20 @@ public sealed class LateExtensionTests
         Assert.Equal((second, 2), (_rig.Effect.Old, _rig.Effect.Permits));
         Assert.DoesNotContain(_rig.Effect.Lease, new[] { _stored, second });
         _rig.PlacedInFull().Only(AnswerKind.Granted);
+    }
+
+    [Fact]
+    public void Permit_ThatAFailedTryWithAnotherLimitMayHaveReserved_IsReturnedBeforeTheNextRenewal()
+    {
+        var rig = Rig.OnStore(sharesReaders: true);
+        rig.Acquire(Some.LockRequest(1) with { Mode = LockMode.Semaphore, Limit = 2, AllowMixedLimits = true });
+        rig.Placed(permits: 1);
+        rig.Take(2, limit: 3);
+        rig.Failed().Only(AnswerKind.Unavailable);
+
+        rig.Advance(0.2);
+
+        Assert.Equal((StoreVerb.Extend, 1), (rig.Effect.Verb, rig.Effect.Permits));
     }
 
     [Fact]
