@@ -41,11 +41,27 @@ internal sealed class ReleaseLookup(PeerSilos peers)
     public async ValueTask<ReleaseResult> ReleaseAsync(LockActor actor, LeaseId lease, RequestId? hold)
     {
         var reply = await actor.ReleaseAsync(lease, hold).ConfigureAwait(false);
-        var elsewhere = reply.IsLeaseUnknown && !peers.Features.MayLackReleaseLookup
-            ? await AskAsync(new(actor.Key.Value) { LeaseId = lease.ToBits(), RequestId = hold?.Value })
-                .ConfigureAwait(false)
-            : null;
-        return elsewhere ?? GrainMessageMapper.Of(reply);
+        return reply.IsLeaseUnknown
+            ? await LookUpAsync(actor, lease, hold).ConfigureAwait(false) ?? GrainMessageMapper.Of(reply)
+            : GrainMessageMapper.Of(reply);
+    }
+
+    /// <returns>Null if neither another silo nor the store may know the hold.</returns>
+    private async Task<ReleaseResult?> LookUpAsync(LockActor actor, LeaseId lease, RequestId? hold)
+    {
+        var elsewhere = peers.Features.MayLackReleaseLookup
+            ? null
+            : await AskAsync(new(actor.Key.Value) { LeaseId = lease.ToBits(), RequestId = hold?.Value })
+                .ConfigureAwait(false);
+        if (elsewhere is not null || !actor.Read(machine => machine.MayHaveUnrecordedHold(lease)))
+        {
+            return elsewhere;
+        }
+
+        // The activation that knew the hold may have left. The store then still shows that there was a re-entry.
+        return GrainMessageMapper.Of(await actor.ReadStoreAsync(new()).ConfigureAwait(false)
+            ? await actor.ReleaseAsync(lease, hold).ConfigureAwait(false)
+            : new ReleaseReply(ReleaseOutcome.Unavailable));
     }
 
     /// <returns>Null unless a silo knows of a revoke or has released the hold. A revoke counts first, because an
