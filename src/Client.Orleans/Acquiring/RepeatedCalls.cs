@@ -53,8 +53,10 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
         catch (TimeoutException) when (call.Raises == Guid.Empty)
         {
             await _used.Task.ConfigureAwait(false);
-            return await AskAgainAsync(call with { Wait = default, WaitedFor = default, Hold = default })
-                .ConfigureAwait(false);
+
+            // The request id finds the grant. A re-entry would renew a lease whose holders may all have left.
+            var probe = call with { Wait = default, WaitedFor = default, Hold = default, Scope = Guid.Empty };
+            return await AskAgainAsync(probe).ConfigureAwait(false);
         }
     }
 
