@@ -19,8 +19,9 @@ internal static class ReplyTable
             // read lock of an upgrade that was undone, or behind an outdated lease that a standby has restored.
             (OtherLease or NoLease, _, { IsOnSilo: true, IsShared: true }) => Reaction.Load,
             (OtherLease, _, { Kind: LeaseKind.Scope or LeaseKind.ScopeWithJournal }) => Reaction.Load,
+            (OtherLease, _, { IsOnSilo: true, State: LeaseState.Recovered }) => Reaction.Load,
             (OtherLease, _, { Mode: StoreMode.SiloWithJournals, MayBeLost: true }) => Reaction.Load,
-            (OtherLease, _, { Mode: StoreMode.SiloWithJournals, IsUnclaimed: true }) => Reaction.Load,
+            (OtherLease, _, { Mode: StoreMode.SiloWithJournals, State: LeaseState.Inherited }) => Reaction.Load,
             (OtherLease, _, { Mode: StoreMode.SiloWithJournals, State: LeaseState.Claimed }) => Reaction.Load,
 
             // The lease is gone. After a data loss, or if only this machine serves its holders, the counter proves

@@ -68,7 +68,9 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
             return obstacle;
         }
 
-        if (FollowsExtension && Array.Find(stored, IsUndoneUpgrade) is { } readers)
+        // Any load would end a recovered lease that it lacks, although its holder still has the read lock.
+        if ((FollowsExtension || lease.State == LeaseState.Recovered)
+            && Array.Find(stored, IsUndoneUpgrade) is { } readers)
         {
             return Found(EvidenceKind.Successor, readers);
         }

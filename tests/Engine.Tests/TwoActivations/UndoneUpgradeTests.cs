@@ -1,0 +1,60 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>The grain recovers an upgrade whose write has timed out at the standby, which then undoes it.</summary>
+public sealed class UndoneUpgradeTests
+{
+    private readonly Activations _key = new();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Upgrade_AfterALoadHasFoundTheReadLock_IsNotRejected(bool hasJournals)
+    {
+        var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals);
+        grain.Upgrade(reader, 3, wait: 10);
+        grain.Failed();
+
+        var answers = _key.Run(grain, rig => rig.Load(_key.Store.Load(_key.Now).Lease, _key.Store.Fence));
+
+        Assert.DoesNotContain(answers, static answer => answer.Kind == AnswerKind.Rejected);
+        Assert.Equal(AnswerKind.Renewed, _key.Ask(grain, rig => rig.Renew(reader.Lease)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Reader_AfterARefusedExtensionOfItsUpgrade_KeepsTheLock(bool hasJournals)
+    {
+        var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals);
+
+        Assert.Equal(AnswerKind.Renewed, _key.Ask(grain, rig => rig.Renew(reader.Lease)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Upgrade_ThatWaitsForARefusedVerification_IsNotRejected(bool hasJournals)
+    {
+        var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals);
+        grain.Acquire(4);
+
+        var answers = _key.Run(grain, rig => rig.Upgrade(reader, 3, wait: 10));
+
+        Assert.DoesNotContain(answers, static answer => answer.Kind is AnswerKind.Rejected);
+        Assert.Equal(AnswerKind.Renewed, _key.Ask(grain, rig => rig.Renew(reader.Lease)));
+    }
+
+    private (Rig Grain, Answer Reader) RecoverUpgradeThatIsThenUndone(bool hasJournals)
+    {
+        var standby = _key.Start(hasJournals);
+        var reader = _key.Run(standby, static rig => rig.Acquire(1, mode: LockMode.Upgradeable))
+            .Only(AnswerKind.Granted);
+        standby.Upgrade(reader, 2);
+        _key.Store.Apply(standby.Effect, _key.Now);
+        var grain = _key.Start(hasJournals);
+        grain.Load(_key.Store.Load(_key.Now).Lease, _key.Store.Fence);
+        _key.Run(standby, static rig => rig.Failed());
+        Assert.True(_key.Store.LeaseAt(_key.Now).IsOfGroup);
+        return (grain, reader);
+    }
+}
