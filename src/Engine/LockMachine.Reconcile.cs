@@ -87,7 +87,7 @@ public sealed partial class LockMachine
                 ForgetSharedLease();
                 break;
             case Reaction.End:
-                EndAll(EndReason.Lost);
+                EndMissingLease();
                 break;
             case Reaction.EndAndRetry:
                 EndAndRetryReentries();
@@ -217,6 +217,16 @@ public sealed partial class LockMachine
             _store.Retry.Wait(Now);
             _renewals.OnFailed(_decision);
         }
+    }
+
+    /// <summary>Ends an unclaimed lease that has left the store. The holders of a recovered one become unknown, so
+    /// that their calls ask the store. It may only have expired on a replica that missed a renewal, and the process
+    /// that granted it may yet restore it.</summary>
+    private void EndMissingLease()
+    {
+        var uncertain = _lease.IsRestoredHere ? [] : _holders.Known.Select(static holder => holder.Lease).ToArray();
+        EndAll(EndReason.Lost);
+        Array.ForEach(uncertain, Outcomes.Reopen);
     }
 
     private void ForgetSharedLease()
