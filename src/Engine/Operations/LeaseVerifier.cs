@@ -7,7 +7,11 @@ internal struct LeaseVerifier()
     /// after twice the wait, so that long holds cost the store little.</summary>
     private static readonly TimeSpan FirstVerification = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The longest time between two answers of the store to the checks of another process's lease.</summary>
+    private static readonly TimeSpan MaxPollGap = Backoff.Last * 1.5;
+
     private Backoff _backoff = new();
+    private TimeSpan _foundAt = LongAgo;
 
     /// <summary>When a lease that another process granted is checked next.</summary>
     public readonly TimeSpan UnclaimedDue => _backoff.At;
@@ -40,6 +44,14 @@ internal struct LeaseVerifier()
             WaitedFor = lease.IsUnclaimed ? now - queue.FirstThatWaits?.Since : null,
         };
     }
+
+    /// <summary>Records that a check has found the lease in the store.</summary>
+    public void OnFound(TimeSpan now) => _foundAt = now;
+
+    /// <summary>Whether the store had the lease one poll ago. Otherwise it may have been released long before it would
+    /// have expired.</summary>
+    public readonly bool HasJustFound(in Lease lease, TimeSpan now) =>
+        Later(_foundAt, lease.CountedFrom) >= now - MaxPollGap;
 
     public void CheckAt(TimeSpan due) => _backoff.At = due;
 
