@@ -58,8 +58,14 @@ internal struct LeaseVerifier()
     /// <summary>Schedules the next check of another process's lease, which the store still has.</summary>
     /// <param name="hasWaitQueue">Whether the store has a wait queue, in which this process's entry would expire.
     /// </param>
-    public void BackOff(bool hasWaitQueue, TimeSpan now)
+    public void BackOff(in Lease lease, bool hasWaitQueue, TimeSpan now)
     {
+        if (_backoff.At > lease.VerifiedAt)
+        {
+            // The next check was requested during this one, as for a release that the reply does not show yet.
+            return;
+        }
+
         _backoff.Wait(now);
         if (hasWaitQueue)
         {
