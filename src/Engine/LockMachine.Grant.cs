@@ -136,8 +136,10 @@ public sealed partial class LockMachine
             }
 
             SetWrittenValidity(holder, effect.Ttl, validity);
-            AnswerHeld(winner, holder);
+
+            // The answer must know of the scope's provisional holds, which a confirmation of the lease would confirm.
             AdmitSameScope();
+            AnswerHeld(winner, holder);
             CompleteBatch(asked, reply);
         }
 
