@@ -37,10 +37,10 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
     /// <summary>Classifies a refused verification. A recovered lease has ended if the store has another lease, or still
     /// has a fencing counter for the key. An inherited one has ended if the store has a lease that is not
     /// older, or a higher counter.</summary>
-    /// <param name="hasJournals">Whether a load can show that an upgrade was undone and its reader kept.</param>
-    public static Evidence OfRefusedVerification(in Lease lease, in StoreRefusal refusal, bool hasJournals)
+    /// <param name="isOnSilo">Whether the machine would adopt the read lock of an upgrade that was undone.</param>
+    public static Evidence OfRefusedVerification(in Lease lease, in StoreRefusal refusal, bool isOnSilo)
     {
-        if (hasJournals && lease.State == LeaseState.Recovered && lease.Epoch == Epoch.OfUpgrade
+        if (isOnSilo && lease.State == LeaseState.Recovered && lease.Epoch == Epoch.OfUpgrade
             && refusal.ShowsOtherLease())
         {
             return new(EvidenceKind.OtherLease);

@@ -43,7 +43,7 @@ public sealed class LeaseComparerTests
     {
         var refusal = new StoreRefusal(kind, Fence: new(fence));
 
-        var evidence = LeaseComparer.OfRefusedVerification(Loaded(isInherited: true), refusal, hasJournals: true);
+        var evidence = LeaseComparer.OfRefusedVerification(Loaded(isInherited: true), refusal, isOnSilo: true);
 
         Assert.Equal((EvidenceKind.NotVerified, hasEnded), (evidence.Kind, evidence.ShowsEnd));
     }
@@ -52,13 +52,13 @@ public sealed class LeaseComparerTests
     [InlineData(false, true, true)]
     [InlineData(false, false, false)]
     [InlineData(true, true, false)]
-    public void Upgrade_WhosePlaceAnotherLeaseHas_IsLoadedOnlyIfRecoveredWithJournals(
-        bool isInherited, bool hasJournals, bool isLoaded)
+    public void Upgrade_WhosePlaceAnotherLeaseHas_IsLoadedOnlyIfRecoveredOnASilo(
+        bool isInherited, bool isOnSilo, bool isLoaded)
     {
         var upgrade = Loaded(isInherited);
         upgrade.Epoch = Epoch.OfUpgrade;
 
-        var evidence = LeaseComparer.OfRefusedVerification(upgrade, new(StoreRefusalKind.HeldByOther), hasJournals);
+        var evidence = LeaseComparer.OfRefusedVerification(upgrade, new(StoreRefusalKind.HeldByOther), isOnSilo);
 
         Assert.Equal(isLoaded ? EvidenceKind.OtherLease : EvidenceKind.NotVerified, evidence.Kind);
     }
