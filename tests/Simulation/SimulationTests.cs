@@ -30,6 +30,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("61000521")]
     [InlineData("61002810")]
     [InlineData("300000001-300000200")]
+    [InlineData("321120279")]
     [InlineData("400000001-400000040")]
     [InlineData("400000184")]
     [InlineData("400000781")]

@@ -138,7 +138,10 @@ internal sealed class SilenceSurvey(IRoutes routes, TimeProvider time)
             return null;
         }
 
-        return current?.Route == route && current.Cluster.IsSameAs(cluster) ? current : new(route, cluster, time);
+        // A backlog outlasts a change of the detour, as when a silo resumes during the survey.
+        return current?.Route == route && current.Cluster.IsSameAs(cluster)
+            ? current
+            : new(route, cluster, time) { HasBacklog = current is { HasBacklog: true } };
     }
 
     /// <summary>Runs one survey. It applies none of its findings, because it goes on after its timeout.</summary>
