@@ -55,8 +55,9 @@ internal sealed class RepeatedCalls(OrleansTransport transport, LockKey key)
             await _used.Task.ConfigureAwait(false);
 
             // The request id finds the grant. A re-entry would renew a lease whose holders may all have left.
-            var probe = call with { Wait = default, WaitedFor = default, Hold = default, Scope = Guid.Empty };
-            return await AskAgainAsync(probe).ConfigureAwait(false);
+            var probe = call with { Scope = Guid.Empty, ReentrantOwner = null };
+            return await AskAgainAsync(probe with { Wait = default, WaitedFor = default, Hold = default })
+                .ConfigureAwait(false);
         }
     }
 
