@@ -311,18 +311,16 @@ public sealed partial class LockActor
     /// <param name="request">The request.</param>
     /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     public ValueTask<CancelOutcome> CancelAsync(RequestId request, CancellationToken cancellationToken = default) =>
-        RunAsync(
-            request,
-            static (machine, call, it, now) => machine.Cancel(call, it, now),
-            static (in answer, _) => Replies.ToCancel(answer),
-            cancellationToken);
+        CancelBecauseAsync(request, CancelReason.Cancelled, cancellationToken);
 
     /// <summary>Cancels a request, which may be a timeout.</summary>
-    internal ValueTask<CancelOutcome> CancelBecauseAsync(RequestId request, CancelReason reason) => RunAsync(
-        (request, reason),
-        static (machine, call, it, now) => machine.Cancel(call, it.request, it.reason, now),
-        static (in answer, _) => Replies.ToCancel(answer),
-        CancellationToken.None);
+    internal ValueTask<CancelOutcome> CancelBecauseAsync(
+        RequestId request, CancelReason reason, CancellationToken cancellationToken = default) =>
+        RunAsync(
+            (request, reason),
+            static (machine, call, it, now) => machine.Cancel(call, it.request, it.reason, now),
+            static (in answer, _) => Replies.ToCancel(answer),
+            cancellationToken);
 
     /// <summary>Revokes the current lease.</summary>
     /// <param name="token">The fencing token of the lease to revoke, or null for any.</param>

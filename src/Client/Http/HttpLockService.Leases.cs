@@ -100,15 +100,8 @@ public sealed partial class HttpLockService
     }
 
     /// <inheritdoc/>
-    public ValueTask<CancelOutcome> CancelAsync(
-        LockKey key, RequestId request, CancellationToken cancellationToken = default) =>
-        CancelAsync(key, request, CancelReason.Cancelled, cancellationToken);
-
-    ValueTask<CancelOutcome> IReportsTimeouts.TimeOutAsync(LockKey key, RequestId request, CancelReason reason) =>
-        CancelAsync(key, request, reason, CancellationToken.None);
-
-    private async ValueTask<CancelOutcome> CancelAsync(
-        LockKey key, RequestId request, CancelReason reason, CancellationToken cancellationToken)
+    public async ValueTask<CancelOutcome> CancelAsync(
+        LockKey key, RequestId request, CancellationToken cancellationToken = default)
     {
         if (request.IsNone)
         {
@@ -116,7 +109,7 @@ public sealed partial class HttpLockService
         }
 
         var body = HttpSender.ContentOf(new CancelBody { RequestId = request.Reveal() }, WireJson.Default.CancelBody);
-        CancelReasonHeader.Write(body.Headers, reason);
+        CancelReasonHeader.Write(body.Headers, CancelContext.ReasonOf(request));
         var answer = await _calls
             .SendAsync(HttpMethod.Post, $"{HttpSender.PathOf(key)}/cancel", body, _options.Timeout, cancellationToken)
             .ConfigureAwait(false);

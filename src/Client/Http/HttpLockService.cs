@@ -9,7 +9,7 @@ namespace LockActors.Client.Http;
 /// <remarks>A lease's validity is counted from before the request that returned it was sent.</remarks>
 public sealed partial class HttpLockService
     : ILockService, ILeaseDurabilityInfo, IHasStoreFindings, ILocalWaitRecorder, ICallerSummaryRecorder,
-        IHasWaitReporter, IReportsTimeouts, IDisposable
+        IHasWaitReporter, IDisposable
 {
     private readonly HttpLockOptions _options;
     private readonly TimeProvider _time;

@@ -1,7 +1,7 @@
 namespace LockActors.Contracts;
 
-/// <summary>Encodes <see cref="IReportsTimeouts.TimeOutAsync"/> for a lock grain as a cancellation plus request
-/// context entries. A silo that does not know them only cancels the request.</summary>
+/// <summary>Encodes the <see cref="CancelReason"/> of a cancellation for a lock grain in request context entries.
+/// A silo that does not know them only cancels the request.</summary>
 internal static class TimedOutCancelEncoding
 {
     private const string Entry = "lockactors.timed-out";

@@ -291,7 +291,7 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     private async Task<bool> UndoAsync(CancelReason reason = CancelReason.Cancelled)
     {
         var isUndone = await new BestEffortRetry(time, UndoTimeout).RunAsync(
-            async () => await IReportsTimeouts.CancelAsync(service, key, request.Id, reason).ConfigureAwait(false)
+            async () => await CancelContext.CancelAsync(service, key, request.Id, reason).ConfigureAwait(false)
                 != CancelOutcome.Unavailable,
             static _ => { }).ConfigureAwait(false);
         if (!isUndone)

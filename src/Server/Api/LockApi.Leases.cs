@@ -112,7 +112,7 @@ internal sealed partial class LockApi
             var headers = context.Request.Headers;
             var reason = CancelReasonHeader.Read(
                 headers[CancelReasonHeader.Name], headers[CancelReasonHeader.SenderName]);
-            var outcome = await IReportsTimeouts.CancelAsync(service, key, request, reason).ConfigureAwait(false);
+            var outcome = await CancelContext.CancelAsync(service, key, request, reason).ConfigureAwait(false);
             tenants.UsageOf(caller)?.OnCancelled(key, request);
             var status = outcome == CancelOutcome.Unavailable
                 ? StatusCodes.Status503ServiceUnavailable

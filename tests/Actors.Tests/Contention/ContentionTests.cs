@@ -233,8 +233,8 @@ public sealed class ContentionTests : IDisposable
         await _service.AcquireAsync("stock/lamp", Some.LockRequest(1, wait: 1, hold: 0));
         await ReleaseAsync(holder);
 
-        await ((IReportsTimeouts)_service).TimeOutAsync("stock/lamp", Some.Request(1), CancelReason.Timeout);
-        await ((IReportsTimeouts)_service).TimeOutAsync("stock/lamp", Some.Request(1), CancelReason.Timeout);
+        await CancelContext.CancelAsync(_service, "stock/lamp", Some.Request(1), CancelReason.Timeout);
+        await CancelContext.CancelAsync(_service, "stock/lamp", Some.Request(1), CancelReason.Timeout);
 
         Assert.Equal(1, Assert.Single(await FamiliesAsync()).Timeouts);
         Assert.Equal(LockState.Free, (await _service.GetAsync("stock/lamp")).State);

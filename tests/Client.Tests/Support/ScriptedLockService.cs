@@ -4,7 +4,7 @@ namespace LockActors.Client.Tests;
 
 /// <summary>A lock service whose attempts are answered as the test tells it to, and which writes down when it was
 /// asked. Grants everything unless told otherwise.</summary>
-internal sealed class ScriptedLockService : ILockService, IReportsTimeouts
+internal sealed class ScriptedLockService : ILockService
 {
     private readonly SimClock _clock;
     private long _tokens;
@@ -122,14 +122,13 @@ internal sealed class ScriptedLockService : ILockService, IReportsTimeouts
     public ValueTask<CancelOutcome> CancelAsync(
         LockKey key, RequestId request, CancellationToken cancellationToken = default)
     {
+        if (CancelContext.ReasonOf(request) is not CancelReason.Cancelled and var reason)
+        {
+            Timeouts.Add(reason);
+        }
+
         Cancels.Add(request);
         return OnCancel();
-    }
-
-    public ValueTask<CancelOutcome> TimeOutAsync(LockKey key, RequestId request, CancelReason reason)
-    {
-        Timeouts.Add(reason);
-        return CancelAsync(key, request);
     }
 
     public ValueTask<RevokeOutcome> RevokeAsync(

@@ -19,7 +19,7 @@ public sealed class ProxyTimeoutTests(ApplicationSilo silo) : IClassFixture<Appl
         var request = Some.LockRequest(1, ttl: 600);
         var grant = (await service.AcquireAsync(key, request)).Grant!;
 
-        var outcome = await IReportsTimeouts.CancelAsync(
+        var outcome = await CancelContext.CancelAsync(
             service, key, request.Id, isProxy ? CancelReason.ProxyTimeout : CancelReason.Timeout);
 
         Assert.Equal(cancelled, outcome);

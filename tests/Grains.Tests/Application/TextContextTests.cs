@@ -59,7 +59,7 @@ public sealed class TextContextTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Timeout_SendsOnlyText()
     {
-        await ((IReportsTimeouts)_service).TimeOutAsync("k", Some.Request(1), CancelReason.ProxyTimeout);
+        await CancelContext.CancelAsync(_service, "k", Some.Request(1), CancelReason.ProxyTimeout);
 
         AssertWasText("lockactors.timed-out");
         AssertWasText("lockactors.timed-out-at-proxy");

@@ -59,7 +59,7 @@ public sealed class FailedRequestTests
         await client.AcquireAsync("k", Some.LockRequest(1, ttl: 600));
         await client.AcquireAsync("k", Some.LockRequest(2, wait: 600, hold: 0));
 
-        await IReportsTimeouts.CancelAsync(
+        await CancelContext.CancelAsync(
             client, "k", Some.Request(2), isTimeout ? CancelReason.Timeout : CancelReason.Cancelled);
 
         Assert.Equal(new FailureCounts(timedOut, cancelled, 0, 0), (await service.OverviewAsync()).Failures);
@@ -76,10 +76,30 @@ public sealed class FailedRequestTests
         using var client = PatientHttp.Connect(server.Address);
         var grant = (await client.AcquireAsync("k", Some.LockRequest(1, ttl: 600))).Grant!;
 
-        var outcome = await IReportsTimeouts.CancelAsync(
+        var outcome = await CancelContext.CancelAsync(
             client, "k", Some.Request(1), isProxy ? CancelReason.ProxyTimeout : CancelReason.Timeout);
 
         Assert.Equal(cancelled, outcome);
         Assert.Equal(renewed, (await client.RenewAsync("k", grant.LeaseId, grant.Ttl)).Outcome);
+    }
+
+    [Fact]
+    public async Task Timeout_OfAProxyAtAServerWithADecorator_LeavesAConfirmedGrant()
+    {
+        using var service = new LocalLockService(time: _clock);
+        var cancellations = 0;
+        var decorator = Interposed.Before(service, (method, _) =>
+        {
+            cancellations += method == nameof(ILockService.CancelAsync) ? 1 : 0;
+            return null;
+        });
+        await using var server = await RunningServer.StartAsync(decorator);
+        using var client = PatientHttp.Connect(server.Address);
+        var grant = (await client.AcquireAsync("k", Some.LockRequest(1, ttl: 600))).Grant!;
+
+        var outcome = await CancelContext.CancelAsync(client, "k", Some.Request(1), CancelReason.ProxyTimeout);
+
+        Assert.Equal((CancelOutcome.Unavailable, 1), (outcome, cancellations));
+        Assert.Equal(RenewOutcome.Renewed, (await client.RenewAsync("k", grant.LeaseId, grant.Ttl)).Outcome);
     }
 }
