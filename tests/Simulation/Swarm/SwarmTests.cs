@@ -98,6 +98,29 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData("21163305 --only ProtocolCallers,ThirdSilo,WebSilo,FastDetection,OwnStore,SiloCuts")]
     [InlineData(
         "21147992 --only ProtocolCallers,Upgrades,SecondSilo,ThirdSilo,WebSilo,Shutdowns,StoreStalls,CoincidingFaults")]
+    [InlineData("21167820 --only Readers,SharedScopes,SavedLocks,Cancellations,SecondSilo,OwnStore,SiloPauses")]
+    [InlineData(
+        "21126859 --only HttpCallers,ProtocolCallers,Upgrades,SharedScopes,Handoffs,Cancellations,ThirdSilo,"
+        + "TenantFilter,OwnStore,SiloCuts,LateMessages,ClockErrors,CoincidingFaults")]
+    [InlineData(
+        "21153927 --only HttpCallers,DirectCallers,Readers,SharedScopes,ShortTtls,SecondSilo,ThirdSilo,WebSilo,"
+        + "FastDetection,OwnStore,SiloKills,CoincidingFaults")]
+    [InlineData("21171288 --only GrainCallers,ProtocolCallers,NestedScopes,SavedLocks,SecondSilo,StoreCuts")]
+    [InlineData(
+        "21176871 --only HttpCallers,ProtocolCallers,NestedScopes,Handoffs,Cancellations,Queries,SecondSilo,"
+        + "ThirdSilo,SlowFilter,SiloKills,CallerKills,LateMessages,LostMessages,RepeatedMessages,AnyActivation,"
+        + "StoreTimeouts,ClockErrors,FaultsAfterRecovery")]
+    [InlineData(
+        "21152884 --only HttpCallers,Upgrades,NestedScopes,Queries,SecondSilo,ThirdSilo,FourthSilo,LoadShedding,"
+        + "AnyActivation,StoreTimeouts,ClockErrors,CoincidingFaults")]
+    [InlineData(
+        "21155463 --only DirectCallers,Readers,Upgrades,Handoffs,SecondSilo,ThirdSilo,WebSilo,FastDetection,"
+        + "OwnStore,SiloKills,StoreCuts,LateMessages,StoreTimeouts,ClockErrors,CoincidingFaults")]
+    [InlineData(
+        "21155028 --only SharedScopes,Handoffs,Caching,Cancellations,SecondSilo,SiloPauses,Failovers,"
+        + "AnyActivation,CoincidingFaults")]
+    [InlineData("21130235 --only HttpCallers,DirectCallers,WebSilo,ClockErrors")]
+    [InlineData("21206463 --only HttpCallers,DirectCallers,WebSilo,ClockErrors")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
