@@ -159,6 +159,10 @@ public sealed partial class LockMachine
         {
             var requests = migration.Left.Holds.DefaultIfEmpty(ended.Request).Union(migration.ReaderRequests);
             NoteExpiredInMigration(requests, ended.Lease);
+            if (ConsultsStore && migration.MayBeRestoredAs(_lease.Id, fence, Now))
+            {
+                ExpectHoldersOfLostLease(migration.LeaseUntil!.Value);
+            }
         }
 
         ApplyEarlyHolderCalls();

@@ -143,6 +143,15 @@ public sealed partial class LockMachine
         ReopenUncertainExpiries();
     }
 
+    /// <summary>Keeps a shared lease until the given time, because another activation may have restored it from memory
+    /// that lacks holders or renewals.</summary>
+    private void ExpectHoldersOfLostLease(TimeSpan until)
+    {
+        _lease.OnRestoredElsewhere(Earlier(until - Now, _limits.MaxTtl), Now);
+        ExpectUnknownHolders();
+        _renewals.RewriteLease();
+    }
+
     /// <summary>Counts the holders that have expired here as unknown, if the journal may lack their renewals.
     /// </summary>
     private void ReopenUncertainExpiries()
@@ -276,10 +285,7 @@ public sealed partial class LockMachine
             Adopt(found, fence, _store.Since);
             if (mayBeLostUntil > Now && _holders.AreSeveral)
             {
-                // Another activation may have restored the lease from memory that lacks the holders known here.
-                _lease.OnRestoredElsewhere(Earlier(mayBeLostUntil - Now, _limits.MaxTtl), Now);
-                ExpectUnknownHolders();
-                _renewals.RewriteLease();
+                ExpectHoldersOfLostLease(mayBeLostUntil);
             }
             else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })
             {

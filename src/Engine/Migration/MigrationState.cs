@@ -54,6 +54,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool NeedsRestoring(RestoredLease? found, FencingToken fence) =>
         !Left.IsRecovered && (MayBeLost || (found is null && fence <= FenceOfLease));
 
+    /// <summary>Whether another activation may have restored the exported shared lease after a data loss, under its own
+    /// id. If it had claimed the lease instead, the fencing counter would be higher.</summary>
+    public bool MayBeRestoredAs(LeaseId adopted, FencingToken fence, TimeSpan now) =>
+        !Left.IsRecovered && LeaseAt(now)?.Lease.IsSameGroup(adopted) == true && adopted.IsOfGroup
+        && (MayBeLost || fence < Left.Fence);
+
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
     /// <param name="lastWriter">The last token of an exclusive lease that this process has granted.</param>

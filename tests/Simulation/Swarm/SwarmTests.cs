@@ -121,6 +121,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "AnyActivation,CoincidingFaults")]
     [InlineData("21130235 --only HttpCallers,DirectCallers,WebSilo,ClockErrors")]
     [InlineData("21206463 --only HttpCallers,DirectCallers,WebSilo,ClockErrors")]
+    [InlineData(
+        "24005722 --only Readers,SharedScopes,MinHold,SavedLocks,Cancellations,Queries,LongIdleTimes,SecondSilo,"
+        + "ThirdSilo,WebSilo,Shutdowns,SiloCuts,DataLoss,LateMessages,AnyActivation,CoincidingFaults")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
