@@ -25,8 +25,16 @@ internal sealed class StandbyWriteGuard
             return new(Forbidden);
         }
 
-        return _hasSeenLoss ? write(effect) : CheckAsync(standby, effect, write(effect with { MustExist = true }));
+        var reply = write(
+            effect with { MustExist = effect.Verb == StoreVerb.Remove ? MayEndOtherHolders(effect) : !_hasSeenLoss });
+        return _hasSeenLoss ? reply : CheckAsync(standby, effect, reply);
     }
+
+    /// <summary>Whether a removal is right only if the store has all holders of its lease. It prevents the restore of
+    /// any that the store has lost, so the store must rule out a loss beforehand. A revoke is meant to end them all.
+    /// </summary>
+    private static bool MayEndOtherHolders(in StoreEffect removal) =>
+        !removal.IsRevoke && (removal.Lease.IsOfGroup || removal.OldEpoch != 0);
 
     /// <summary>Checks the reply to a write against data losses. A loss that shows only during the write makes its
     /// outcome unknown.</summary>

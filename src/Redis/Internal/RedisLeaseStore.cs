@@ -129,13 +129,16 @@ internal sealed class RedisLeaseStore
 
         if (WaitQueue is not { } queue || effect is { OldEpoch: not 0, UnsharedEpoch: 0 })
         {
-            return ChangeAsync(_commands.Remove(key, effect));
+            return ChangeAsync(Guarded(_commands.Remove(key, effect), effect));
         }
 
         var removal = effect.UnsharedEpoch == 0
             ? _commands.PassOn(key, effect, queue)
             : _commands.Release(key, effect, queue);
-        return _master.RunAsync(removal, Timeout, _readRemoval);
+        return _master.RunAsync(Guarded(removal, effect), Timeout, _readRemoval);
+
+        static LeaseCommand Guarded(LeaseCommand removal, in StoreEffect effect) =>
+            effect.MustExist ? removal with { NeedsAllHolders = true } : removal;
     }
 
     public ValueTask<StoreReply> RemoveOverlongAsync(LockKey key, StoreEffect effect) =>

@@ -67,6 +67,36 @@ public sealed class StandbyWriteGuardTests : IDisposable
         Assert.Null((await _store.LoadAsync(Some.Key)).Lease);
     }
 
+    /// <summary>A second loss may follow one that has been mended.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Removal_OfALeaseThatMayHaveFurtherHolders_PresumesThatNoDataWasLost(bool hasSeenLoss)
+    {
+        var guard = new StandbyWriteGuard();
+        var removal = new StoreEffect { Verb = StoreVerb.Remove, Lease = LeaseId.New() };
+        var shared = removal with { Lease = SharedLeaseWrites.Place(hasPermits: false).Lease };
+        var presumes = false;
+        _activation.MayGrant = !hasSeenLoss;
+        await PresumesAsync(removal);
+        _activation.MayGrant = true;
+
+        Assert.True(await PresumesAsync(removal with { OldEpoch = 1 }));
+        Assert.True(await PresumesAsync(shared));
+        Assert.False(await PresumesAsync(removal));
+        Assert.False(await PresumesAsync(shared with { WithOthers = true, Token = new(1) }));
+
+        async Task<bool> PresumesAsync(StoreEffect effect)
+        {
+            await guard.WriteAsync(_activation, effect, isGrant: false, (in sent) =>
+            {
+                presumes = StandbyRemovals.PresumesNoDataLoss(sent);
+                return new(StoreReply.Done);
+            });
+            return presumes;
+        }
+    }
+
     public void Dispose()
     {
         _grains.Dispose();

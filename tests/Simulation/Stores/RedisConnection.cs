@@ -38,9 +38,9 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public bool PlacesUnseen { get; init; } = true;
 
-    public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => GrantAsync(key, effect);
+    public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => WriteIfAdmittedAsync(key, effect);
 
-    public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => GrantAsync(key, effect);
+    public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => WriteIfAdmittedAsync(key, effect);
 
     /// <summary>A refused renewal or a missing lease causes a probe, and the renewal is repeated if that finds a grace
     /// period. The lease then replaces one with a lower token, and is restored even if it has expired or was removed
@@ -77,7 +77,9 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public async ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
     {
-        var reply = await _link.CallAsync(() => _redis.Apply(_link.Node, key, effect));
+        var reply = effect.MustExist
+            ? await WriteIfAdmittedAsync(key, effect)
+            : await _link.CallAsync(() => _redis.Apply(_link.Node, key, effect));
         if (effect.IsRevoke && reply.Outcome == StoreOutcome.Done)
         {
             // A process repeats its revokes after a data loss.
@@ -101,7 +103,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     private bool Reclaims(in StoreEffect effect) =>
         _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false };
 
-    private async ValueTask<StoreReply> GrantAsync(LockKey key, StoreEffect effect)
+    private async ValueTask<StoreReply> WriteIfAdmittedAsync(LockKey key, StoreEffect effect)
     {
         if (_grace.Left() is not { Ticks: > 0 } && !_grace.AdmitsLeases)
         {

@@ -38,6 +38,12 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>Whether the command may grant the lock to a new holder.</summary>
     public bool Places => Verb.Places;
 
+    /// <summary>Whether the command removes a lease, and must not do so before its lost holders are restored.</summary>
+    public bool NeedsAllHolders { get; init; }
+
+    /// <summary>Whether the command may run only on a server whose grace period is over.</summary>
+    public bool AwaitsGracePeriod => Places || NeedsAllHolders;
+
     /// <summary>Whether a holder or an operator relies on the change surviving a failover. A release need not, because
     /// a released lease that reappears has no holder.</summary>
     public bool MustOutlastFailover => (Places || Extends || Verb == LeaseVerbs.Revoke) && !IsReclaim;

@@ -34,9 +34,11 @@ internal sealed class GracePeriod(string tag, TimeSpan length, TimeProvider time
     /// <summary>Whether the last known end has passed. It is false while the server is unknown.</summary>
     public bool IsOver { get; private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether a new lease may be written now: a probe has found the grace period over, and not extended.
-    /// </summary>
-    public bool AdmitsLeases => IsOver && _isEndConfirmed && !_isUnwatched && BlockedFor == TimeSpan.Zero;
+    /// <summary>Whether a probe has found the grace period over, and not extended.</summary>
+    public bool IsConfirmedOver => IsOver && _isEndConfirmed && BlockedFor == TimeSpan.Zero;
+
+    /// <summary>Whether a new lease may be written now.</summary>
+    public bool AdmitsLeases => IsConfirmedOver && !_isUnwatched;
 
     /// <summary>The last data loss of this server, or null.</summary>
     public DataLoss? Loss => _loss;

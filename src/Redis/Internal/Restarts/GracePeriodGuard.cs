@@ -76,10 +76,11 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
         }
     }
 
-    /// <summary>Holds back a call that writes a new lease until its server accepts it. Other calls pass.</summary>
+    /// <summary>Holds back a call that writes a new lease, or removes one that may have lost holders, until its server
+    /// accepts it. Other calls pass.</summary>
     public void Admit(LeaseCall call)
     {
-        if (!call.Command.Places)
+        if (!call.Command.AwaitsGracePeriod)
         {
             master.Send(call);
             return;
@@ -87,7 +88,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
         var grace = PeriodOf(call);
         call.Generation = grace.Generation;
-        if (master.Check.HidesMarker || !TrySend(call, grace))
+        if ((master.Check.HidesMarker && call.Command.Places) || !TrySend(call, grace))
         {
             master.Follow(call, SendInTimeAsync(call));
         }
@@ -107,7 +108,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
     public void Readmit(LeaseCall call, bool missedMarker)
     {
-        if (!call.Command.Places)
+        if (!call.Command.AwaitsGracePeriod)
         {
             master.Send(call);
             return;
@@ -130,7 +131,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     {
         // The marker is read first. A marker that is newer than the check would let the call into a new grace period.
         call.Marker = grace.Expected;
-        if (!grace.AdmitsLeases)
+        if (!(call.Command.Places ? grace.AdmitsLeases : grace.IsConfirmedOver))
         {
             return false;
         }
@@ -182,8 +183,9 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             {
                 await ProbeForAsync(call).ConfigureAwait(false);
             }
-            else if (left > MaxDelay || grace.IsExtended)
+            else if (left > MaxDelay || grace.IsExtended || (left > TimeSpan.Zero && !call.Command.Places))
             {
+                // A removal never waits, because the restore of its key may be queued behind it.
                 master.End(call, MasterReply.Unanswered(left > grace.RegularLeft + MaxDelay || grace.IsExtended
                     ? GracePeriod.DescribeExtended(master.Name, left)
                     : GracePeriod.Describe(master.Name, left)));
