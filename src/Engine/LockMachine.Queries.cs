@@ -94,14 +94,20 @@ public sealed partial class LockMachine
         return Later(Later(held, beingWritten), Later(UnloadedLeaseUntil, _pause.BarredUntil)) - now;
     }
 
-    /// <summary>Whether a call that waits for the load in flight names a lease that is neither known here nor among the
-    /// loaded ones.</summary>
+    /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither
+    /// known here nor among the loaded ones.</summary>
     internal bool LacksLeaseOfCaller(RestoredLease[] loaded)
     {
         foreach (var load in _loader.Requests.Asked)
         {
             if (!load.Holder.IsNone && _holders.Find(load.Holder) is null
                 && _loader.Migration?.Lists(load.Holder) != true && !Array.Exists(loaded, load.ListsHolder))
+            {
+                return true;
+            }
+
+            if (!load.Hold.IsNone && RecordsHolders && IsUnknown(load.Hold)
+                && _loader.Migration?.Lists(load.Hold) != true && Array.Exists(loaded, load.IsHoldMissingFrom))
             {
                 return true;
             }

@@ -10,6 +10,9 @@ internal sealed class LoadRequest
     /// <summary>The lease id of an unknown holder. The machine adopts its lease if the store has it.</summary>
     public LeaseId Holder { get; init; }
 
+    /// <summary>The hold of <see cref="Holder"/> that the call names, or none.</summary>
+    public RequestId Hold { get; init; }
+
     /// <summary>Whether the call is about a request, which may hold any lease of this service.</summary>
     public bool IsAboutRequest => Command is not null && Holder.IsNone;
 
@@ -42,6 +45,11 @@ internal sealed class LoadRequest
     /// <summary>Whether a stored lease includes <see cref="Holder"/>, also according to its journal.</summary>
     public bool ListsHolder(RestoredLease found) =>
         IncludesHolder(found) && !(found.Lease.IsOfGroup && found.Journal?.Omits(Holder, found.Left) == true);
+
+    /// <summary>Whether a stored lease is that of the caller's scope, and does not list <see cref="Hold"/>.</summary>
+    public bool IsHoldMissingFrom(RestoredLease found) =>
+        found.Lease == Holder && !found.ReentrancyScope.IsNone
+        && ScopeJournal.HoldsOf(found)?.ContainsKey(Hold) == false;
 
     /// <summary>Whether a stored lease is that of <see cref="Holder"/>, or the shared lease that it has joined.
     /// </summary>
