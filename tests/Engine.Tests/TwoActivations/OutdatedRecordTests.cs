@@ -22,6 +22,22 @@ public sealed class OutdatedRecordTests : GrainAndStandby
         Assert.DoesNotContain(Grain.Facts, static fact => fact.Kind == LockEventKind.Expired);
     }
 
+    /// <summary>The claim of a returned key names a holder, but only repeats what its outdated record says.</summary>
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Renewal_AfterAClaimAndTheExpiryOfTheOutdatedRecord_Succeeds(LockMode mode)
+    {
+        var lease = RenewOnlyAtStandby(mode);
+        RestoreAtGrainAndStandby();
+        Pass(1);
+        Assert.Equal(AnswerKind.Renewed, Key.Ask(Grain, rig => rig.Confirm(lease, hold: default)));
+
+        Pass(14);
+        Key.Run(Grain, static rig => rig.Expire());
+
+        Renew(Grain, lease);
+    }
+
     [Theory]
     [MemberData(nameof(Modes))]
     public void Renewal_OfAHolderThatExpiredInOutdatedMemory_Succeeds(LockMode mode)
