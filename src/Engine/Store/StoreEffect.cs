@@ -24,7 +24,8 @@ public readonly partial record struct StoreEffect
     /// than the time left. A store may ignore it.</summary>
     internal bool Shortens { get; init; }
 
-    /// <summary>Whether an extension must not restore a lease that the store has lost. A store may ignore it.</summary>
+    /// <summary>Whether the change presumes that the store has lost no data. An extension then restores no lease, and a
+    /// removal fails until the grace period of a loss is over. A store may ignore it.</summary>
     internal bool MustExist { get; init; }
 
     /// <summary>Whether an extension admits or confirms a holder or a hold, and does not only renew. A store that may
