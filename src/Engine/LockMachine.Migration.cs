@@ -124,10 +124,11 @@ public sealed partial class LockMachine
         lease = ConsultsStore && migration?.IsNewerThan(lease, fence, Now) == true ? null : lease;
         var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
         var hasEnded = ConsultsStore && migration?.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter) == true;
-        lease ??= hasEnded ? null : migration?.LeaseAt(Now);
+        lease ??= hasEnded ? null : migration?.LeaseToRestore(Now);
         if (lease?.Left > TimeSpan.Zero && !TryMarkStale(lease) && !_tokens.IsSuperseded(lease))
         {
             Adopt(lease, fence, askedAt);
+            migration?.KeepTokenOfReaders(ref _lease);
         }
 
         if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))

@@ -41,6 +41,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("402000001-402000040")]
     [InlineData("402001809")]
     [InlineData("402004852")]
+    [InlineData("402201695")]
     [InlineData("402805197")]
     [InlineData("402950636")]
     [InlineData("403000001-403000050")]

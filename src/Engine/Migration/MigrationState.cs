@@ -77,6 +77,25 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public RestoredLease? LeaseAt(TimeSpan now) =>
         Left.Lease is { } lease && lease.Left > now - At ? lease with { Left = lease.Left - (now - At) } : null;
 
+    /// <summary>The lease to write into a store that has lost it. An exclusive one with a reader is an upgrade whose
+    /// outcome is unknown. It was exported with the reader's token, and needs the one that it has proposed.</summary>
+    public RestoredLease? LeaseToRestore(TimeSpan now) =>
+        LeaseAt(now) is { Lease.IsOfGroup: false } upgrade && Left.Readers.Count > 0
+            ? upgrade with { Token = Left.Fence }
+            : LeaseAt(now);
+
+    /// <summary>Gives an adopted read lock the exported token, if that is higher. The previous activation has then
+    /// found the lease after a later writer, and had yet to store the token for its new readers.</summary>
+    public void KeepTokenOfReaders(ref Lease adopted)
+    {
+        if (Left.Lease is { Mode: LockMode.Shared } exported && adopted.Id.IsSameGroup(exported.Lease)
+            && exported.Token > adopted.Token)
+        {
+            adopted.Token = exported.Token;
+            adopted.Fence = Math.Max(adopted.Fence, exported.Token.Value);
+        }
+    }
+
     /// <summary>Exports the lease and its holders again, for a key that migrates again before it was loaded.</summary>
     /// <returns>Null if there is no lease, or it has expired.</returns>
     public LeftKey? PassOn(TimeSpan now)

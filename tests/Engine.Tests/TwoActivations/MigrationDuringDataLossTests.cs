@@ -1,7 +1,9 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
-/// <summary>The store loses its data while a key migrates, and a standby restores the shared lease from outdated memory
-/// before the next activation has loaded it.</summary>
+/// <summary>The store loses its data around the migration of a key. A standby may restore the shared lease from
+/// outdated memory before the next activation has loaded it.</summary>
 public sealed class MigrationDuringDataLossTests : GrainAndStandby
 {
     [Theory]
@@ -23,6 +25,42 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
 
         Assert.Equal(AnswerKind.Busy, TryAsRival());
         Renew(next, second);
+    }
+
+    [Fact]
+    public void Reader_ThatJoinsAReturnedReadLockAfterAMigration_GetsAHigherTokenThanTheLastWriter()
+    {
+        var lease = Hold(Grain, Request(1, LockMode.Upgradeable));
+        var replica = Key.Store.Copy();
+        var writer = Acquire(Grain, Upgrade(lease));
+        Release(Grain, lease, 1);
+        Key.GoBackTo(replica);
+        Grain.Acquire(4, wait: 60);
+        Grain.AnswerFrom(Key.Store);
+        Grain.Load(replica.Load(Key.Now).Lease! with { MayHaveEnded = true }, replica.Fence);
+        var next = Key.Start();
+
+        next.Machine.TakeOver(Grain.Leave() with { Waiting = [] }, next.Moment);
+
+        Assert.True(Acquire(next, Request(3, LockMode.Shared)).Token > writer.Token);
+    }
+
+    [Fact]
+    public void Upgrade_WhoseFailedWriteMigratesAndIsLost_GetsAHigherTokenThanItsReader()
+    {
+        var reader = Acquire(Grain, Request(1, LockMode.Upgradeable));
+        Grain.Acquire(Upgrade(reader.Lease));
+        Grain.Failed();
+        Grain.Failed();
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave() with { Waiting = [] }, next.Moment);
+        Key.GoBackTo(new());
+        Key.Run(next, static rig => rig.Reclaim());
+
+        var writer = Acquire(next, Upgrade(reader.Lease) with { Id = Some.Request(3) });
+
+        Assert.Equal(AnswerKind.Granted, writer.Kind);
+        Assert.True(writer.Token > reader.Token);
     }
 
     [Fact]

@@ -124,6 +124,18 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "24005722 --only Readers,SharedScopes,MinHold,SavedLocks,Cancellations,Queries,LongIdleTimes,SecondSilo,"
         + "ThirdSilo,WebSilo,Shutdowns,SiloCuts,DataLoss,LateMessages,AnyActivation,CoincidingFaults")]
+    [InlineData(
+        "25002369 --only Readers,Permits,Upgrades,SharedScopes,NestedScopes,MinHold,SecondSilo,ThirdSilo,Shutdowns,"
+        + "Deactivations,DataLoss,Failovers,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "25004865 --only Readers,Permits,Upgrades,SharedScopes,NestedScopes,MinHold,SecondSilo,ThirdSilo,Shutdowns,"
+        + "Deactivations,DataLoss,Failovers,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "21203702 --only Readers,SharedScopes,Handoffs,Caching,Cancellations,SecondSilo,SiloPauses,Failovers,"
+        + "AnyActivation,CoincidingFaults")]
+    [InlineData(
+        "21203798 --only Readers,SharedScopes,Handoffs,Caching,Cancellations,SecondSilo,SiloPauses,Failovers,"
+        + "AnyActivation,CoincidingFaults")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
