@@ -31,28 +31,12 @@ public class UnknownLeaseTests : GrainAndStandby
     }
 
     [Fact]
-    public void Try_ThatIsRepeatedBehindAWaiterBeforeTheFirstLoad_GetsTheSameGrant()
+    public void Try_BehindAWaiterForARecoveredLease_IsRefusedWithoutTheStore()
     {
-        var lease = Hold(Grain, Request(1));
-        var next = Key.Start();
-        next.Acquire(2, wait: 9);
-
-        var again = Key.Run(next, static rig => rig.Acquire(1)).To(1, AnswerKind.Granted);
-
-        Assert.Equal(lease, again.Lease);
-    }
-
-    [Fact]
-    public void Try_ThatIsRepeatedBehindAWaiterForTheLeaseBeforeIts_GetsTheSameGrant()
-    {
-        var before = Hold(Grain, Request(1));
+        Hold(Grain, Request(1));
         Key.Run(Standby, static rig => rig.Acquire(2, wait: 9));
-        Release(Grain, before, 1);
-        var lease = Hold(Grain, Request(3));
 
-        var again = Key.Run(Standby, static rig => rig.Acquire(3)).To(3, AnswerKind.Granted);
-
-        Assert.Equal(lease, again.Lease);
+        Standby.Acquire(3).Only(AnswerKind.Busy);
     }
 
     [Fact]

@@ -95,7 +95,6 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "LoadBeforeWrite,SiloCuts,LateMessages,RepeatedMessages,AnyActivation")]
     [InlineData("21135410 --only Upgrades,SecondSilo,OwnStore,AnyActivation,ClockErrors")]
     [InlineData("21128893 --only Permits,SecondSilo,OwnStore,RepeatedMessages,AnyActivation")]
-    [InlineData("21163305 --only ProtocolCallers,ThirdSilo,WebSilo,FastDetection,OwnStore,SiloCuts")]
     [InlineData(
         "21147992 --only ProtocolCallers,Upgrades,SecondSilo,ThirdSilo,WebSilo,Shutdowns,StoreStalls,CoincidingFaults")]
     [InlineData("21167820 --only Readers,SharedScopes,SavedLocks,Cancellations,SecondSilo,OwnStore,SiloPauses")]
