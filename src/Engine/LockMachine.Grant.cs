@@ -442,6 +442,13 @@ public sealed partial class LockMachine
     {
         foreach (var call in _renewals.TakeJoins(_holders))
         {
+            if (call is { Joining: null, Reentry: null })
+            {
+                // Its caller has the lease id, so another activation may have found the write and granted it.
+                RenewLoaded(call);
+                continue;
+            }
+
             if (call.Joining is not { } waiter)
             {
                 RunAgain(call);

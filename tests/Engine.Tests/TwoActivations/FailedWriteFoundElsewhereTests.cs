@@ -4,6 +4,21 @@ namespace LockActors.Engine.Tests;
 /// </summary>
 public sealed class FailedWriteFoundElsewhereTests : GrainAndStandby
 {
+    [Fact]
+    public void Renewal_OfAJoinThatFailsHereAndWasGrantedElsewhere_Succeeds()
+    {
+        Hold(Grain, Request(1, LockMode.Shared));
+        var joining = Request(2, LockMode.Shared);
+        Grain.Acquire(joining);
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        var lease = Hold(Standby, joining);
+        Grain.Renew(lease);
+
+        var answers = Key.Run(Grain, static rig => rig.Failed());
+
+        Assert.Equal([AnswerKind.Unavailable, AnswerKind.Renewed], answers.Select(static answer => answer.Kind));
+    }
+
     public static TheoryData<LockMode, double> Requests => new()
     {
         { LockMode.Exclusive, 0 },

@@ -135,6 +135,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "21203798 --only Readers,SharedScopes,Handoffs,Caching,Cancellations,SecondSilo,SiloPauses,Failovers,"
         + "AnyActivation,CoincidingFaults")]
+    [InlineData(
+        "25102287 --only Readers,Permits,Upgrades,NestedScopes,MinHold,SavedLocks,Revokes,SecondSilo,ThirdSilo,"
+        + "Shutdowns,SiloPauses,DataLoss,Failovers,StoreTimeouts,AnyActivation,CoincidingFaults")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
