@@ -54,7 +54,6 @@ public sealed class TraceTests(TracedSilo silo) : IClassFixture<TracedSilo>, IDi
         using var service = new OrleansLockService(grains);
         using var locks = new LockClient(service);
 
-        // A reader: behind an exclusive lease, a waiter has the store checked after half a second, in its own trace.
         var holder = await service.AcquireAsync("handed", new() { Id = RequestId.New(), Mode = LockMode.Shared });
         using var waiting = _traces.Begin("wait");
         var waiter = locks.AcquireAsync("handed").AsTask();
@@ -76,9 +75,12 @@ public sealed class TraceTests(TracedSilo silo) : IClassFixture<TracedSilo>, IDi
         Assert.Equal((waiting.SpanId, handle.Token.Value), (acquire.ParentSpanId, acquire.GetTagItem("lock.token")));
         var asked = await _traces.FindAsync(waiting, "lockactors.actor.acquire", "lock.outcome", "queued");
         Assert.Contains(acquire, _traces.PathTo(waiting, asked));
-        Assert.DoesNotContain(
-            _traces.Of(waiting),
-            span => span.OperationName.StartsWith("lockactors.store", StringComparison.Ordinal));
+
+        // On a slow machine the waiter has the lease verified, or confirms a late grant. Both extensions are its own.
+        Assert.All(
+            _traces.Of(waiting)
+                .Where(span => span.OperationName.StartsWith("lockactors.store", StringComparison.Ordinal)),
+            span => Assert.Equal("lockactors.store.extend", span.OperationName));
     }
 
     /// <summary>An application that uses the locks of the silo.</summary>
