@@ -536,7 +536,7 @@ public sealed partial class LockMachine
     private void GrantHeld(in RenewalRequest asked, Holder holder, bool mayBeOutdated)
     {
         var isFirstReentry = holder.Count > 1 && !_lease.IsReentered;
-        var mustCheck = MustAskStore(Assertion.HolderIsUnchanged)
+        var mustCheck = MustAskStore(Assertion.HolderIsUnchanged) || _holders.IsClosed
             || (ConsultsStore && Now >= _lease.CountedFrom + PollInterval);
         if (isFirstReentry || HasUnwrittenHolders || (mayBeOutdated && mustCheck))
         {

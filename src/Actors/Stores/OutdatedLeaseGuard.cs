@@ -11,8 +11,7 @@ namespace LockActors.Actors;
 /// holder would otherwise get a token below that of the later lease.</remarks>
 internal struct OutdatedLeaseGuard
 {
-    private static readonly StoreReply Refusal = StoreReply.Unanswered(
-        "the lease store may have lost data, so the lock's lease takes no further holder yet");
+    private const string Cause = "the lease store may have lost data, so the lock's lease takes no further holder yet";
 
     private int _extensionsAtCall;
 
@@ -62,12 +61,8 @@ internal struct OutdatedLeaseGuard
             _unproven = write.Token;
         }
 
-        return (mayMeetLaterLease || _unproven == write.Token, write) switch
-        {
-            (true, { IsShared: true }) => done with { AdmitsNoHolder = true, Cause = Refusal.Cause },
-            (true, { ServesAcquire: true }) => Refusal,
-            _ => done,
-        };
+        var mayBeOutdated = mayMeetLaterLease || _unproven == write.Token;
+        return mayBeOutdated ? done with { AdmitsNoHolder = true, Cause = Cause } : done;
     }
 
     /// <summary>Whether this silo has extended a grace period at any time since the store call began.</summary>

@@ -54,10 +54,10 @@ public readonly record struct StoreReply(StoreOutcome Outcome, StoreRefusal Refu
     public static StoreReply Refused(StoreRefusalKind kind, TimeSpan heldFor = default, FencingToken fence = default) =>
         new(StoreOutcome.Refused, new StoreRefusal(kind, heldFor, fence));
 
-    /// <summary>This reply to an extension, as a store gives it during its grace period. A shared lease then admits no
+    /// <summary>This reply to an extension, as a store gives it during its grace period. The lease then admits no
     /// holder, because the store may have lost its revoke, which another process has yet to repeat.</summary>
     internal StoreReply InGracePeriod(in StoreEffect extension) =>
-        Outcome == StoreOutcome.Done && extension.Lease.IsOfGroup
+        Outcome == StoreOutcome.Done && extension.IsJoinable
             ? this with { AdmitsNoHolder = true, Cause = "the lease store has lost data, and is in its grace period" }
             : this;
 }

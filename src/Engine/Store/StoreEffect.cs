@@ -32,6 +32,9 @@ public readonly partial record struct StoreEffect
     /// have failed over must find that out before it replies.</summary>
     internal bool ServesGrant { get; init; }
 
+    /// <summary>Whether the lease can take further holders: readers, permits or the holds of a scope.</summary>
+    internal bool IsJoinable => Lease.IsOfGroup || !ReentrancyScope.IsNone;
+
     /// <summary>The most time that the old lease may have left. If it has more, another activation has extended it, and
     /// the store must refuse to replace, remove or rename it.</summary>
     public TimeSpan OldLeftAtMost { get; init; }

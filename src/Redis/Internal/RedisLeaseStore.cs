@@ -395,7 +395,7 @@ internal sealed class RedisLeaseStore
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            if (effect.Lease.IsOfGroup && Grace?.IsInGracePeriod(renewal.Keys[0]) == true)
+            if (effect.IsJoinable && Grace?.IsInGracePeriod(renewal.Keys[0]) == true)
             {
                 reply = reply.InGracePeriod(effect);
             }

@@ -259,7 +259,7 @@ internal sealed class RedlockLeaseStore
             _masters, _commands.Extend(key, effect, MissingLeasePolicy.Place), timeout, repairers: _repairers);
         var won = await round.IsWonAsync().ConfigureAwait(false);
         _hasVoted = true;
-        if (won && effect.Lease.IsOfGroup && !round.IsWonByFullVotes)
+        if (won && effect.IsJoinable && !round.IsWonByFullVotes)
         {
             await round.AllRepliesAsync().ConfigureAwait(false);
         }
@@ -267,7 +267,7 @@ internal sealed class RedlockLeaseStore
         if (won && RedlockQuorum.Validity(effect.Ttl, _time.Monotonic() - started) > TimeSpan.Zero)
         {
             // A restarted master may have the lease from a snapshot that lacks its end, and the grant to a writer.
-            return effect.Lease.IsOfGroup && !round.IsWonByFullVotes
+            return effect.IsJoinable && !round.IsWonByFullVotes
                 ? StoreReply.Done with { AdmitsNoHolder = true, Cause = WhyNoMajority() }
                 : StoreReply.Done;
         }

@@ -13,11 +13,13 @@ public sealed class StaleSnapshotTests
     [InlineData(LockMode.Shared)]
     [InlineData(LockMode.Upgradeable)]
     [InlineData(LockMode.Semaphore)]
+    [InlineData(LockMode.Exclusive)]
     public async Task Acquire_BesideAWriterThatTwoSnapshotsLack_IsNotGranted(LockMode mode)
     {
         await using var rig = await QuorumRig.StartAsync();
         var crashed = await OpenAsync(rig, Voter, Voter, Voter);
-        var first = (await TryAsync(crashed, mode == LockMode.Upgradeable ? LockMode.Shared : mode)).Grant!;
+        var scope = mode == LockMode.Exclusive ? Some.Scope("nested") : default;
+        var first = (await TryAsync(crashed, mode == LockMode.Upgradeable ? LockMode.Shared : mode, scope)).Grant!;
         await UntilOnEveryMasterAsync(rig);
         await Task.WhenAll(rig.Servers.Select(static server => server.AskAsync("SAVE")));
         await rig.Servers[2].KillAsync();
@@ -28,9 +30,9 @@ public sealed class StaleSnapshotTests
         var next = await OpenAsync(rig, Young, Voter, Young);
 
         // The second request finds the lease renewed.
-        Assert.Null((await TryAsync(next, mode)).Grant);
+        Assert.Null((await TryAsync(next, mode, scope)).Grant);
         await next.RenewAsync(first.LeaseId, QuorumRig.LongTtl);
-        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(next, mode)).Outcome);
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(next, mode, scope)).Outcome);
     }
 
     [RedisTheory]
@@ -56,8 +58,9 @@ public sealed class StaleSnapshotTests
         Assert.Equal(LockOutcome.Granted, (await waiting).Outcome);
     }
 
-    private static Task<AcquireReply> TryAsync(LockActor actor, LockMode mode) =>
-        actor.AcquireAsync(LockRequests.In(mode, QuorumRig.LongTtl) with { Wait = TimeSpan.Zero }).Soon();
+    private static Task<AcquireReply> TryAsync(LockActor actor, LockMode mode, ReentrancyScope scope = default) =>
+        actor.AcquireAsync(
+            LockRequests.In(mode, QuorumRig.LongTtl) with { Wait = TimeSpan.Zero, ReentrancyScope = scope }).Soon();
 
     private static Task UntilOnEveryMasterAsync(RedisRig rig) => Task.WhenAll(rig.Servers.Select(static server =>
         Poll.UntilAsync(

@@ -90,6 +90,33 @@ public sealed class RevokedLeaseTests
             await holder.AcquireAsync(key, LockRequests.In(mode) with { Wait = TimeSpan.Zero }).Soon();
     }
 
+    /// <summary>The second nested acquire follows a write so closely that it would not ask the store.</summary>
+    [RedisFact]
+    public async Task Scope_ThatAPromotedReplicaHas_IsNotReenteredInTheGracePeriod()
+    {
+        await using var pair = await ReplicatedRedis.StartAsync();
+        await using var address = RedisPath.To(pair.Master);
+        await using var rig = new RedisRig { Servers = [] };
+        var holder = rig.Service(Over(address));
+        var outer = (await TryAsync(Key)).Grant!;
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(Key)).Outcome);
+        await pair.UntilCaughtUpAsync();
+        await pair.FailOverAsync();
+        address.LeadTo(pair.Master);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(holder, outer));
+
+        // A new lease makes the process probe the server.
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync("other")).Outcome);
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(Key)).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(holder, outer));
+        Assert.Equal(LockOutcome.Unavailable, (await TryAsync(Key)).Outcome);
+
+        async Task<AcquireReply> TryAsync(LockKey key) => await holder.AcquireAsync(
+            key,
+            LockRequests.In(LockMode.Exclusive) with { Wait = TimeSpan.Zero, ReentrancyScope = Some.Scope("nested") })
+            .Soon();
+    }
+
     /// <summary>A standby that has started after the data loss restores nothing, so its writes need the lease to exist.
     /// </summary>
     [RedisTheory]

@@ -118,6 +118,8 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "21155028 --only SharedScopes,Handoffs,Caching,Cancellations,SecondSilo,SiloPauses,Failovers,"
         + "AnyActivation,CoincidingFaults")]
+    [InlineData("26027527 --only DirectCallers,SharedScopes,Revokes,DataLoss")]
+    [InlineData("26066683 --only DirectCallers,SharedScopes,Revokes,Cancellations,DataLoss")]
     [InlineData("21130235 --only HttpCallers,DirectCallers,WebSilo,ClockErrors")]
     [InlineData("21206463 --only HttpCallers,DirectCallers,WebSilo,ClockErrors")]
     [InlineData(
