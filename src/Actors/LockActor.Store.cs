@@ -129,7 +129,7 @@ public sealed partial class LockActor
     private async ValueTask<bool> MayPrecedeRestoreAsync(
         RestoredLease[] loaded, IRestoreCoordinator coordinator, int settledLosses)
     {
-        if (Read(machine => machine.LacksLeaseOfCaller(loaded)))
+        if (Read(machine => machine.LacksCallersLeaseOrHold(loaded)))
         {
             return await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false);
         }

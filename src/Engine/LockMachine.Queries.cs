@@ -96,7 +96,7 @@ public sealed partial class LockMachine
 
     /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither
     /// known here nor among the loaded ones.</summary>
-    internal bool LacksLeaseOfCaller(RestoredLease[] loaded)
+    internal bool LacksCallersLeaseOrHold(RestoredLease[] loaded)
     {
         foreach (var load in _loader.Requests.Asked)
         {
@@ -116,12 +116,11 @@ public sealed partial class LockMachine
         return false;
     }
 
-    /// <summary>Whether the loaded leases differ from the one that was written here, and no data loss is known that
-    /// explains it.</summary>
-    internal bool IsContradictedBy(RestoredLease[] loaded) =>
-        _lease is { IsRestoredHere: true, MayBeLost: false }
-        && !Array.Exists(loaded, found =>
-            _lease.IsStoredAs(found.Lease) && (Scope is null || Epoch.Of(found) == _lease.Epoch));
+    /// <summary>Whether the loaded leases differ from the one that was written here or has migrated here, and no data
+    /// loss is known that explains it.</summary>
+    internal bool IsContradictedBy(RestoredLease[] loaded) => _loader.Migration?.IsContradictedBy(loaded, Now)
+        ?? (_lease is { IsRestoredHere: true, MayBeLost: false } && !Array.Exists(loaded, found =>
+            _lease.IsStoredAs(found.Lease) && (Scope is null || Epoch.Of(found) == _lease.Epoch)));
 
     /// <summary>The client that caches the current lease, and the lease's id.</summary>
     internal (object? Owner, LeaseId Lease) Cached => (_caching?.Owner, _lease.Id);

@@ -57,8 +57,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether another activation may have restored the exported shared lease after a data loss, under its own
     /// id. If it had claimed the lease instead, the fencing counter would be higher.</summary>
     public bool MayBeRestoredAs(LeaseId adopted, FencingToken fence, TimeSpan now) =>
-        !Left.IsRecovered && LeaseAt(now)?.Lease.IsSameGroup(adopted) == true && adopted.IsOfGroup
-        && (MayBeLost || fence < Left.Fence);
+        IsRenamedTo(adopted, now) && (MayBeLost || fence < Left.Fence);
+
+    /// <summary>Whether the store has the exported shared lease under another id, and no data loss is known. Another
+    /// activation has then claimed it, unless a loss has yet to be noticed.</summary>
+    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) =>
+        !MayBeLost && Array.Exists(loaded, found => IsRenamedTo(found.Lease, now));
 
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
@@ -186,6 +190,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             holder?.MarkDone(done);
         }
     }
+
+    private bool IsRenamedTo(LeaseId id, TimeSpan now) => !Left.IsRecovered && id.IsOfGroup
+        && LeaseAt(now) is { Lease: var exported } && exported != id && exported.IsSameGroup(id);
 
     /// <summary>Adds the details that the journal lacks to the loaded holders. The journal has the whole TTL of an
     /// unconfirmed grant, but that grant must still expire with its confirm window.</summary>

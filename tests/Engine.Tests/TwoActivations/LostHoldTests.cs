@@ -44,7 +44,7 @@ public sealed class LostHoldTests : GrainAndStandby
             _ => Standby.Confirm(lease, Some.Request(2)),
         });
 
-        Assert.Equal(isLost, Standby.Machine.LacksLeaseOfCaller([Key.Store.Load(Key.Now).Lease!]));
+        Assert.Equal(isLost, Standby.Machine.LacksCallersLeaseOrHold([Key.Store.Load(Key.Now).Lease!]));
     }
 
     /// <summary>The first load may have been read before the hold was granted, and its actor has not checked it for

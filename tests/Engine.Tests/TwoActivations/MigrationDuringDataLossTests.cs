@@ -63,6 +63,30 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
         Assert.True(writer.Token > reader.Token);
     }
 
+    /// <summary>A claim after the restore raises the fencing counter, so only a probe of the store shows the loss.
+    /// </summary>
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public void FirstLoad_ThatFindsTheLeaseUnderAnotherId_NeedsAProbe(bool isRestored, bool isLossReported, bool probes)
+    {
+        var first = Hold(Standby, Request(1, LockMode.Shared));
+        Hold(Grain, Request(2, LockMode.Shared));
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        if (isRestored)
+        {
+            Key.GoBackTo(new());
+            Key.Run(Standby, static rig => rig.Reclaim());
+            Renew(Key.Start(), first);
+        }
+
+        _ = isLossReported ? next.Reclaim() : next.Renew(first);
+
+        Assert.Equal(probes, next.Machine.IsContradictedBy([Key.Store.Load(Key.Now).Lease!]));
+    }
+
     [Fact]
     public void Holder_ThatAStandbyHasReleasedDuringTheMigration_KeepsNoWriterOut()
     {

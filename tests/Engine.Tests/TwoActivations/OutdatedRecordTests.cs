@@ -105,7 +105,7 @@ public sealed class OutdatedRecordTests : GrainAndStandby
         var next = Key.Start();
         next.Renew(lease);
 
-        Assert.Equal(lacksLease, next.Machine.LacksLeaseOfCaller([Key.Store.Load(Key.Now).Lease!]));
+        Assert.Equal(lacksLease, next.Machine.LacksCallersLeaseOrHold([Key.Store.Load(Key.Now).Lease!]));
     }
 
     [Theory]
