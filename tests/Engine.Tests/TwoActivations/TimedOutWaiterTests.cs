@@ -1,0 +1,58 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>The write of a waiter's lease fails at the grain, but is stored. The standby claims that lease under a new
+/// id, so the grain cannot remove it when the waiter leaves.</summary>
+public sealed class TimedOutWaiterTests : GrainAndStandby
+{
+    [Theory]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    public void Share_WhoseCallerHasGivenUp_KeepsNoWriterOut(LockMode mode, bool isTimeout)
+    {
+        FailAndClaim(mode);
+
+        LeaveAtGrain(isTimeout ? CancelReason.Timeout : CancelReason.Cancelled);
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(3)).Kind);
+    }
+
+    /// <summary>A server of release 0.10 does not say that it is a proxy, and confirms no grant for its callers.
+    /// </summary>
+    [Theory]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    public void Share_WhoseProxyHasTimedOut_StaysForTheCallerThatRepeatedItsRequest(LockMode mode, bool isCurrent)
+    {
+        FailAndClaim(mode, alwaysConfirms: isCurrent);
+        var lease = Hold(Standby, Request(1, mode));
+
+        LeaveAtGrain(isCurrent ? CancelReason.ProxyTimeout : CancelReason.Timeout);
+
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3)).Kind);
+        Renew(Grain, lease);
+    }
+
+    private void FailAndClaim(LockMode mode, bool alwaysConfirms = true)
+    {
+        Grain.Acquire(Request(1, mode) with
+        {
+            Wait = TimeSpan.FromSeconds(3),
+            Hold = TimeSpan.Zero,
+            AlwaysConfirms = alwaysConfirms,
+        });
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Grain.Failed();
+        Release(Standby, Hold(Standby, Request(2, mode)), 2);
+    }
+
+    private void LeaveAtGrain(CancelReason reason)
+    {
+        Key.Run(Grain, rig => rig.Cancel(1, reason)).Only(AnswerKind.Cancelled);
+        Pass(0.1);
+        Key.Run(Grain, static rig => rig.Expire());
+    }
+}
