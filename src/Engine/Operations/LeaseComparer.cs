@@ -75,6 +75,11 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
             return Found(EvidenceKind.Successor, readers);
         }
 
+        if (FollowsExtension && Array.Find(stored, IsWrittenAgain) is { } rewritten)
+        {
+            return Found(EvidenceKind.Successor, rewritten);
+        }
+
         if (hasScope && Find(each => each == lease.Id) is { } found
             && (FollowsExtension || Epoch.Of(found) != lease.Epoch || found.Token > lease.Token))
         {
@@ -134,6 +139,12 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
     /// the fencing counter to the upgrade's token, which an outdated lease cannot have.</summary>
     private bool IsUndoneUpgrade(RestoredLease found) =>
         !lease.IsGrantedHere && IsReadLockOfWriter(found) && fence >= lease.Token;
+
+    /// <summary>Whether the activation that wrote this lease did not learn the outcome, and has replaced it with a new
+    /// lease for the same request.</summary>
+    private bool IsWrittenAgain(RestoredLease found) =>
+        lease.State == LeaseState.Recovered && found is { Lease.IsOfGroup: false, Left.Ticks: > 0 }
+        && found.Lease != lease.Id && found.Request == lease.Request && found.Token > lease.Token;
 
     private bool IsReadLockOfWriter(RestoredLease found) =>
         found.Lease.IsOfGroup && found.Lease.Service == Service && lease.Id.IsIn(found.Lease);
