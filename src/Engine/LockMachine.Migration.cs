@@ -72,9 +72,9 @@ public sealed partial class LockMachine
 
         _tokens.RaiseTo(left.Fence.Value);
         _pause.Extend(Now + left.NoGrantFor);
-        foreach (var ended in left.Ended)
+        if (left.Ended.Count > 0)
         {
-            Outcomes.Add(ended, Now);
+            Outcomes.Import(left.Ended, Now);
         }
 
         Ended?.NoteToken(left.Fence);

@@ -124,8 +124,20 @@ internal sealed class EndedRequests
         return ended?.Reason ?? EndReason.None;
     }
 
-    /// <summary>Exports all entries. The most important come last, because the next machine keeps only the last
-    /// ones.</summary>
+    /// <summary>Adds the entries of <see cref="Save"/>. They need both buffers, or old cancellations would displace the
+    /// latest releases.</summary>
+    public void Import(IReadOnlyList<EndedRequest> saved, TimeSpan now)
+    {
+        At = now;
+        for (var i = 0; i < saved.Count; i++)
+        {
+            ref var buffer = ref i < saved.Count - Capacity ? ref _releasedEarlier : ref _ring;
+            buffer.Add(saved[i]);
+        }
+    }
+
+    /// <summary>Exports all entries. The most important come last, because a machine of an earlier release keeps only
+    /// the last ones.</summary>
     public List<EndedRequest> Save()
     {
         var all = new List<EndedRequest>();
