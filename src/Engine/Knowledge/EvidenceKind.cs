@@ -23,7 +23,7 @@ internal enum EvidenceKind : byte
     NotVerified,
 
     /// <summary>A load has found the lease as another activation has changed it: other holders, a higher token, an
-    /// upgrade, or the read lock of an upgrade that was undone.</summary>
+    /// upgrade, the read lock of an upgrade that was undone, or a new lease for the same request.</summary>
     Successor,
 
     /// <summary>A load has found the lease of a scope in another epoch, or after a refused extension.</summary>

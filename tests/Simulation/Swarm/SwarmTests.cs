@@ -140,6 +140,19 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "25102287 --only Readers,Permits,Upgrades,NestedScopes,MinHold,SavedLocks,Revokes,SecondSilo,ThirdSilo,"
         + "Shutdowns,SiloPauses,DataLoss,Failovers,StoreTimeouts,AnyActivation,CoincidingFaults")]
+    [InlineData("26012349 --only Upgrades,Handoffs,Queries,CallerKills")]
+    [InlineData("26070650 --only ProtocolCallers,Upgrades,ThirdSilo,CallerKills,LateMessages")]
+    [InlineData(
+        "26049986 --only ProtocolCallers,MinHold,Queries,SecondSilo,FourthSilo,SlowFilter,LoadBeforeWrite,"
+        + "Shutdowns,CallerPauses,LostMessages,StoreTimeouts,CoincidingFaults")]
+    [InlineData("26024159 --only GrainCallers,NestedScopes,Caching,Cancellations,SecondSilo,SiloPauses")]
+    [InlineData(
+        "26018948 --only HttpCallers,Upgrades,SharedScopes,SecondSilo,ThirdSilo,TenantFilter,SiloPauses,"
+        + "StoreCuts,LateMessages,LostMessages,FaultsAfterRecovery")]
+    [InlineData(
+        "26018200 --only GrainCallers,Readers,Upgrades,NestedScopes,Handoffs,Revokes,Cancellations,Queries,"
+        + "SecondSilo,ThirdSilo,WebSilo,NoStandbys,TenantFilter,Shutdowns,LostMessages,CoincidingFaults,"
+        + "FaultsAfterRecovery")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
