@@ -159,7 +159,10 @@ public sealed partial class LockMachine
         else if (migration?.Left.Lease is { } ended)
         {
             var requests = migration.Left.Holds.DefaultIfEmpty(ended.Request).Union(migration.ReaderRequests);
-            NoteExpiredInMigration(requests, ended.Lease);
+
+            // An upgrade that has failed or was undone has the id of its reader, which still holds the read lock.
+            var isReader = _holders.AreSeveral && ended.Lease.IsIn(_lease.Id);
+            NoteExpiredInMigration(requests, isReader ? default : ended.Lease);
             if (ConsultsStore && migration.MayBeRestoredAs(_lease.Id, fence, Now))
             {
                 ExpectHoldersOfLostLease(migration.LeaseUntil!.Value);

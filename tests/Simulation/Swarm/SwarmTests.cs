@@ -153,6 +153,12 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "26018200 --only GrainCallers,Readers,Upgrades,NestedScopes,Handoffs,Revokes,Cancellations,Queries,"
         + "SecondSilo,ThirdSilo,WebSilo,NoStandbys,TenantFilter,Shutdowns,LostMessages,CoincidingFaults,"
         + "FaultsAfterRecovery")]
+    [InlineData(
+        "26058205 --only GrainCallers,Upgrades,SecondSilo,ThirdSilo,WebSilo,OwnStore,Deactivations,StoreCuts,"
+        + "FaultsAfterRecovery")]
+    [InlineData(
+        "26075833 --only Permits,Handoffs,SecondSilo,ThirdSilo,SiloPauses,StoreCuts,AnyActivation,StoreTimeouts,"
+        + "CoincidingFaults")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
