@@ -136,8 +136,8 @@ internal sealed class EndedRequests
         }
     }
 
-    /// <summary>Exports all entries. The most important come last, because a machine of an earlier release keeps only
-    /// the last ones.</summary>
+    /// <summary>Exports all entries. The most important come last, because the next machine may keep only the last
+    /// ones.</summary>
     public List<EndedRequest> Save()
     {
         var all = new List<EndedRequest>();
