@@ -59,10 +59,10 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool MayBeRestoredAs(LeaseId adopted, FencingToken fence, TimeSpan now) =>
         IsRenamedTo(adopted, now) && (MayBeLost || fence < Left.Fence);
 
-    /// <summary>Whether the store has the exported shared lease under another id, and no data loss is known. Another
-    /// activation has then claimed it, unless a loss has yet to be noticed.</summary>
+    /// <summary>Whether the store has the exported lease under another id or with less time, and no data loss is known.
+    /// A claim or a slow migration may be the cause, or a loss that has yet to be noticed.</summary>
     public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) =>
-        !MayBeLost && Array.Exists(loaded, found => IsRenamedTo(found.Lease, now));
+        !MayBeLost && Array.Exists(loaded, found => IsRenamedTo(found.Lease, now) || LacksRenewal(found, now));
 
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
@@ -193,6 +193,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
 
     private bool IsRenamedTo(LeaseId id, TimeSpan now) => !Left.IsRecovered && id.IsOfGroup
         && LeaseAt(now) is { Lease: var exported } && exported != id && exported.IsSameGroup(id);
+
+    /// <summary>The exported time includes the drift margin and the duration of the migration, so a stored lease is
+    /// always a little shorter.</summary>
+    private bool LacksRenewal(RestoredLease found, TimeSpan now) =>
+        LeaseAt(now) is { } exported && exported.Lease == found.Lease && found.Left < exported.Left * 9 / 10;
 
     /// <summary>Adds the details that the journal lacks to the loaded holders. The journal has the whole TTL of an
     /// unconfirmed grant, but that grant must still expire with its confirm window.</summary>

@@ -87,6 +87,24 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
         Assert.Equal(probes, next.Machine.IsContradictedBy([Key.Store.Load(Key.Now).Lease!]));
     }
 
+    /// <summary>Without the probe, the lease could expire here before the loss is noticed.</summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive, 0.6, true)]
+    [InlineData(LockMode.Exclusive, 0.98, false)]
+    [InlineData(LockMode.Shared, 0.6, true)]
+    [InlineData(LockMode.Shared, 0.98, false)]
+    public void FirstLoad_ThatLacksARenewal_NeedsAProbe(LockMode mode, double shareLeft, bool probes)
+    {
+        var held = Hold(Grain, Request(1, mode));
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        var stored = Key.Store.Load(Key.Now).Lease!;
+
+        next.Renew(held);
+
+        Assert.Equal(probes, next.Machine.IsContradictedBy([stored with { Left = stored.Left * shareLeft }]));
+    }
+
     [Fact]
     public void Holder_ThatAStandbyHasReleasedDuringTheMigration_KeepsNoWriterOut()
     {

@@ -159,6 +159,12 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "26075833 --only Permits,Handoffs,SecondSilo,ThirdSilo,SiloPauses,StoreCuts,AnyActivation,StoreTimeouts,"
         + "CoincidingFaults")]
+    [InlineData(
+        "27023086 --only Readers,Upgrades,Permits,Revokes,ShortTtls,SecondSilo,ThirdSilo,Deactivations,"
+        + "StoreStalls,Failovers,AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "27023907 --only Readers,Upgrades,Permits,Revokes,ShortTtls,SecondSilo,ThirdSilo,Deactivations,"
+        + "StoreStalls,Failovers,AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
