@@ -21,6 +21,7 @@ internal static class Program
                SEED --only SWITCH,...          Runs a seed of the swarm with other switches, or with "none".
                FROM-TO --only SWITCH,...       Runs a range of the swarm, with the same switches for every seed.
                shrink SEED                     Finds the fewest switches with which a seed of the swarm fails.
+               twice FROM-TO                   Runs seeds of the swarm twice, and prints where their runs differ.
                sweep FROM COUNT                Runs the swarm, and a few seeds of each other simulation.
                jobs FROM-TO
                slow SCENARIO ROUTE FROM-TO
@@ -58,6 +59,7 @@ internal static class Program
             && Enum.TryParse(way, out SlowCallRoute route) && Enum.IsDefined(route) =>
             Run(seeds, range => SlowCallSimulation.RunAsync(scenario, route, range)),
         ["shrink", var seed] => RunSwarm(seed, SwarmRunner.ShrinkAsync),
+        ["twice", var seeds] => Run(seeds, SwarmRunner.CompareAsync),
         [var seeds, "--only", var names] => Run(seeds, range => RunSwarmAsync(range, names)),
         [var seeds] when !seeds.StartsWith('-') => Run(seeds, static range =>
             SimulationKind.WhyUndefined(range) is { } why

@@ -72,6 +72,41 @@ internal static class SwarmRunner
         return report.Findings.Count == 0 ? Conclude(settings, report) : 1;
     }
 
+    /// <summary>Runs a range forwards and then backwards, and prints the first difference between the two runs of each
+    /// seed. A run must not depend on those before it.</summary>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> CompareAsync(Seeds seeds)
+    {
+        var trails = new Stack<string[]>();
+        for (var seed = seeds.First; seed <= seeds.Last; seed++)
+        {
+            trails.Push(await TrailOfAsync(seed));
+        }
+
+        var differing = 0;
+        for (var seed = seeds.Last; seed >= seeds.First; seed--)
+        {
+            var pairs = trails.Pop().Zip(await TrailOfAsync(seed));
+            if (pairs.FirstOrDefault(static pair => pair.First != pair.Second) is ({ } first, { } second))
+            {
+                Console.WriteLine($"seed {seed} differs:\n  {first}\n  {second}");
+                differing++;
+            }
+        }
+
+        Console.WriteLine($"{seeds.Count} seeds, {differing} differ");
+        return differing == 0 ? 0 : 1;
+    }
+
+    /// <summary>The trail of a seed. It hides the ids, so its last line shows how many events and ids the run had.
+    /// </summary>
+    private static async Task<string[]> TrailOfAsync(int seed)
+    {
+        var world = new World(SwarmSettings.Of(seed), hasTrail: true);
+        await world.RunAsync();
+        return [.. $"{world.Trail}".Split('\n'), $"{world.Simulator.Steps} events, next id {RandomBits.Next()}"];
+    }
+
     /// <summary>Names the switches, because the seed alone repeats only a run with its own.</summary>
     /// <returns>The exit code.</returns>
     private static int Conclude(SwarmSettings settings, RunReport report)

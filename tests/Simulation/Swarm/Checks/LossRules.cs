@@ -3,8 +3,9 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>The rules for a holder that is told that it has no lock: promises 6, 10 and 11.</summary>
 internal sealed class LossRules(World world, History history)
 {
-    /// <summary>A release gives up after this time.</summary>
-    private static readonly TimeSpan CleanupTimeout = new Client.LockClientOptions().CleanupTimeout;
+    /// <summary>A release gives up after this time. It is not static, because the options draw a random id, and a type
+    /// initializer would take that from the ids of whichever run comes first.</summary>
+    private readonly TimeSpan _cleanupTimeout = new Client.LockClientOptions().CleanupTimeout;
 
     private readonly Outages _outages = new(world);
 
@@ -27,7 +28,7 @@ internal sealed class LossRules(World world, History history)
             // A repeated release of a saved lock cannot be told from that of another handle.
             var faults = world.Faults.During(claim.ReleasedAt, Now);
             var mayBeRepeated = faults is not [];
-            var hasGivenUp = Now - claim.ReleasedAt > CleanupTimeout * 0.98 || !claim.Caller.HasHandles
+            var hasGivenUp = Now - claim.ReleasedAt > _cleanupTimeout * 0.98 || !claim.Caller.HasHandles
                 || faults.Exists(static fault => fault.Kind == Switch.SiloKills);
             world.Report.AddUnlessExcused(
                 mayBeRepeated && hasGivenUp ? Excuse.UnansweredRelease
