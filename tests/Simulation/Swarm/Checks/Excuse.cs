@@ -18,7 +18,7 @@ internal sealed record Excuse(string Name, string Sentence, string Page = "refer
         nameof(LostWithItsSilo), "The holders of a dead silo's leases lose their locks", "stores/REDIS.md");
 
     public static readonly Excuse ResumeAmongUnknownHolders = new(
-        nameof(ResumeAmongUnknownHolders), "A saved permit or upgradeable lock that had already ended can be resumed");
+        nameof(ResumeAmongUnknownHolders), "A saved lock that had already ended can be resumed");
 
     public static readonly Excuse UnknownHolders =
         new(nameof(UnknownHolders), "These rules then apply until the stored lease would have expired");
