@@ -95,9 +95,15 @@ public sealed partial class LockMachine
     }
 
     /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither
-    /// known here nor among the loaded ones.</summary>
+    /// known here nor among the loaded ones. A recovered lease whose extension was refused counts as unknown,
+    /// because only another activation would restore it.</summary>
     internal bool LacksCallersLeaseOrHold(RestoredLease[] loaded)
     {
+        if (loaded is [] && _loader.Refused == StoreCallPurpose.Renew && _lease.State == LeaseState.Recovered)
+        {
+            return true;
+        }
+
         foreach (var load in _loader.Requests.Asked)
         {
             if (!load.Holder.IsNone && _holders.Find(load.Holder) is null

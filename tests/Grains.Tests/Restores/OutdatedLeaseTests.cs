@@ -203,6 +203,37 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(shown, (await Actor.DescribeAsync().Soon())!.State);
     }
 
+    /// <summary>This activation has only loaded the lease, so it relies on another one to restore it.</summary>
+    [Theory]
+    [InlineData(true, RenewOutcome.Unavailable)]
+    [InlineData(false, RenewOutcome.Lost)]
+    public async Task Renewal_WhoseRefusedClaimLoadsAFreeKey_IsLostOnlyWithoutADataLoss(
+        bool hasLoss, RenewOutcome outcome)
+    {
+        using var first = NewTableOfSameService();
+        using var second = NewTableOfSameService();
+        var held = (await first.Get(Key).AcquireAsync(new() { Id = RequestId.New(), Mode = LockMode.Shared })).Grant!;
+        await Actor.ReleaseAsync(Some.Lease(1)).Soon();
+        _clock.Advance(1);
+        await second.Get(Key).RenewAsync(held.LeaseId, held.Ttl).Soon();
+        var load = new TaskCompletionSource();
+        _store.LoadGate = load.Task;
+        var renewal = Actor.RenewAsync(held.LeaseId, held.Ttl).AsTask();
+
+        _store.Forget(Key);
+        _coordinator.HasUnnoticedLoss = hasLoss;
+        load.SetResult();
+
+        Assert.Equal(outcome, (await renewal.Soon()).Outcome);
+    }
+
+    private ActorTable NewTableOfSameService() =>
+        new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
+        {
+            RecordsHolders = true,
+            Service = _table.Service,
+        };
+
     private void Restore()
     {
         _store.Forget(Key);
