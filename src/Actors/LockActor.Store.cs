@@ -77,6 +77,20 @@ public sealed partial class LockActor
         return (_standbyGuard ??= new()).WriteAsync(standby, effect, _machine.IsGranting, Send_NeedsTurn);
     }
 
+    /// <summary>Lets a standby grant again after a data loss that has been mended, if it has no lease and no waiter
+    /// left from that time. It then knows no more than a new actor, which would grant too.</summary>
+    internal void ForgetMendedLoss()
+    {
+        lock (_turn)
+        {
+            if (_standbyGuard is not null && !_machine.IsChanging && !_machine.IsInUse(_table.Time.Monotonic())
+                && _activation is { MayGrant: true })
+            {
+                _standbyGuard = null;
+            }
+        }
+    }
+
     private ValueTask<StoreReply> Send_NeedsTurn(in StoreEffect effect)
     {
         try

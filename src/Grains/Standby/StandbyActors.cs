@@ -31,6 +31,7 @@ internal sealed class StandbyActors(
         actor.AttachIfUnattached(new Activation(key, this));
         if (actor.Activation is Activation)
         {
+            actor.ForgetMendedLoss();
             _keys[key] = true;
             silo.Table.OnSiloFailed();
             if (!Interlocked.Exchange(ref _isWatching, true))

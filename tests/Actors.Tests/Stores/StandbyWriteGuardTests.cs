@@ -67,6 +67,27 @@ public sealed class StandbyWriteGuardTests : IDisposable
         Assert.Null((await _store.LoadAsync(Some.Key)).Lease);
     }
 
+    [Theory]
+    [InlineData(true, LockOutcome.Granted)]
+    [InlineData(false, LockOutcome.Unavailable)]
+    public async Task Standby_AfterTheLossHasBeenMended_GrantsOnlyIfItsLeaseHasEnded(bool hasEnded, LockOutcome outcome)
+    {
+        var lease = (await _standby.AcquireAsync(Request(LockMode.Shared))).Grant!.LeaseId;
+        _activation.MayGrant = false;
+        _clock.Advance(1);
+        await _standby.RenewAsync(lease, Ttl).Soon();
+        _activation.MayGrant = true;
+        if (hasEnded)
+        {
+            await _standby.ReleaseAsync(lease).Soon();
+        }
+
+        _clock.Advance(1);
+        _standby.ForgetMendedLoss();
+
+        Assert.Equal(outcome, (await _standby.AcquireAsync(Request(LockMode.Shared)).Soon()).Outcome);
+    }
+
     /// <summary>A second loss may follow one that has been mended.</summary>
     [Theory]
     [InlineData(false)]
