@@ -165,6 +165,12 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "27023907 --only Readers,Upgrades,Permits,Revokes,ShortTtls,SecondSilo,ThirdSilo,Deactivations,"
         + "StoreStalls,Failovers,AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "27017089 --only GrainCallers,Readers,Upgrades,NestedScopes,SharedScopes,SavedLocks,SecondSilo,ThirdSilo,"
+        + "SiloKills,Shutdowns,StoreCuts,DataLoss,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "27017762 --only GrainCallers,Readers,Upgrades,NestedScopes,SharedScopes,SavedLocks,SecondSilo,ThirdSilo,"
+        + "SiloKills,Shutdowns,StoreCuts,DataLoss,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
