@@ -32,8 +32,8 @@ internal sealed class EndedRequests
     /// <summary>The epoch of <see cref="LastLease"/>, or none if it was released or revoked.</summary>
     public Epoch LastEpoch { get; set; }
 
-    /// <summary>When <see cref="LastLease"/> would have expired at the latest, if it was exclusive and released. The
-    /// store can bring it back, and if it then lasts longer, a saved lock may have been resumed with it.</summary>
+    /// <summary>The last known expiry of <see cref="LastLease"/>, if it was exclusive and released.
+    /// The store can bring it back, and if it then lasts longer, a saved lock may have been resumed with it.</summary>
     public TimeSpan LastLeaseUntil { get; set; } = Never;
 
     /// <summary>What the evicted machine knew of the stored tokens.</summary>

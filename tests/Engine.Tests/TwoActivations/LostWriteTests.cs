@@ -20,11 +20,14 @@ public class LostWriteTests : GrainAndStandby
     }
 
     [Theory]
-    [InlineData(false, AnswerKind.Granted)]
-    [InlineData(true, AnswerKind.Busy)]
-    public void Lease_ThatComesBackAfterItsRelease_IsReplacedUnlessItWasResumed(bool isResumed, AnswerKind expected)
+    [InlineData(false, false, AnswerKind.Granted)]
+    [InlineData(false, true, AnswerKind.Busy)]
+    [InlineData(true, false, AnswerKind.Granted)]
+    [InlineData(true, true, AnswerKind.Busy)]
+    public void Lease_ThatComesBackAfterItsRelease_IsReplacedUnlessItWasResumed(
+        bool isGrantedElsewhere, bool isResumed, AnswerKind expected)
     {
-        var lease = Hold(Grain, Request(1));
+        var lease = Hold(isGrantedElsewhere ? Key.Start() : Grain, Request(1));
         var replica = Key.Store.Copy();
         Release(Grain, lease, 1);
         Key.GoBackTo(replica);

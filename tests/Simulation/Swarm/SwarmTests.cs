@@ -171,6 +171,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "27017762 --only GrainCallers,Readers,Upgrades,NestedScopes,SharedScopes,SavedLocks,SecondSilo,ThirdSilo,"
         + "SiloKills,Shutdowns,StoreCuts,DataLoss,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "27320290 --only GrainCallers,Readers,Upgrades,NestedScopes,SharedScopes,SavedLocks,SecondSilo,ThirdSilo,"
+        + "SiloKills,Shutdowns,StoreCuts,DataLoss,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     [Fact]
