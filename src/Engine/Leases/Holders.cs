@@ -30,6 +30,9 @@ internal struct Holders()
     /// renews only the current holders.</summary>
     public bool IsClosed { get; set; }
 
+    /// <summary>Whether the store renews an exclusive lease, but admits no further hold.</summary>
+    public readonly bool IsClosedScope => IsClosed && Only is not null;
+
     public readonly bool AreSeveral => _byLease is not null;
 
     /// <summary>Whether the lock is a semaphore whose holders are all known.</summary>

@@ -28,4 +28,9 @@ internal readonly record struct RenewalRequest(
 
     /// <summary>For the resume of a saved lock: the holder's new name, and the limit of its semaphore.</summary>
     public (HolderName Name, int Limit)? Resume { get; init; }
+
+    /// <summary>Whether the call is an acquire, or the confirmation of a re-entry. The repeated call of a re-entry is
+    /// answered from memory, and leaves the check to its confirmation.</summary>
+    public bool IsAcquire(bool isLeaseReentered) =>
+        !Request.IsNone || (isLeaseReentered && Confirmation is { Hold: not { IsNone: true } });
 }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace LockActors.Engine;
 
 /// <summary>The renewals and grants that wait for the lease store to extend the lease. One extension serves all that
@@ -35,27 +37,29 @@ internal struct PendingRenewals
     /// <summary>Describes the last extension, by the calls that it serves.</summary>
     public readonly LeaseExtension Describe(in Lease lease)
     {
-        var servesAcquire = false;
         var servesRenewal = false;
         foreach (ref readonly var call in Asked)
         {
-            // The repeated call of a re-entry is answered from memory, and leaves the check to its confirmation.
-            var confirmsReentry = lease.IsReentered && call.Confirmation is { Hold: not { IsNone: true } };
-            servesAcquire |= !call.Request.IsNone || confirmsReentry;
             servesRenewal |= call is { Request.IsNone: true, Holder.IsNone: false, Confirmation: null };
         }
 
         return new(lease.Token, lease.CountedFrom)
         {
-            IsShared = lease.Id.IsOfGroup,
             IsRestore = lease.MayBeLost,
             IsClaim = lease.IsUnclaimed,
-            ServesAcquire = servesAcquire,
             ServesRenewal = servesRenewal,
         };
     }
 
     public void Add(in RenewalRequest renewal) => _calls.Add(renewal);
+
+    public void AddRange(List<RenewalRequest>? calls)
+    {
+        foreach (var call in CollectionsMarshal.AsSpan(calls))
+        {
+            _calls.Add(call);
+        }
+    }
 
     /// <summary>Adds a repeated call to the extension in flight, if that already serves the original call.</summary>
     public bool TryAddRepeated(in RenewalRequest repeated)
@@ -121,6 +125,9 @@ internal struct PendingRenewals
         return _calls.Take(call => joining.Contains(call.Holder));
     }
 
+    public List<RenewalRequest> TakeAcquires(bool isLeaseReentered) =>
+        _calls.Take(call => call.IsAcquire(isLeaseReentered));
+
     public void RemoveAsked() => _calls.RemoveAsked();
 
     public readonly void RemoveAll(Predicate<RenewalRequest> isServed) => _calls.RemoveAll(isServed);
@@ -135,7 +142,10 @@ internal struct PendingRenewals
         _calls.MarkAsked();
         var joining = next?.Request is { Limit: > 0 } request && holders.CountsPermits
             && holders.Permits.HasRoomFor(request) ? request : null;
-        return lease.Extension(_calls.All, sharesPermits, isDone: holders.Only?.IsDone == true, limits, now) with
+
+        // A closed lease may open only with a renewal. Acquires that are repeated until then must let it expire.
+        var wanted = holders.IsClosedScope ? WithoutAcquires(lease.IsReentered) : _calls.All;
+        return lease.Extension(wanted, sharesPermits, isDone: holders.Only?.IsDone == true, limits, now) with
         {
             Limit = joining?.Limit ?? holders.Limits.Current,
             MixesLimits = joining?.MixesLimits ?? holders.Limits.AllMix,
@@ -196,4 +206,7 @@ internal struct PendingRenewals
 
         return (reentries, Array.Exists(asked, static each => !each.Holder.IsNone && each.Request.IsNone));
     }
+
+    private readonly RenewalRequest[] WithoutAcquires(bool isLeaseReentered) =>
+        Array.FindAll(_calls.All.ToArray(), call => !call.IsAcquire(isLeaseReentered));
 }

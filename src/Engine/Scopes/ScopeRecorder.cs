@@ -23,6 +23,9 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>The holds that the store has yet to acknowledge, and whose callers have not been answered.</summary>
     private readonly List<RequestId> _unwritten = [];
 
+    /// <summary>The holds that were withdrawn before their grant, and that the last write may have listed.</summary>
+    private readonly List<RequestId> _notAdmitted = [];
+
     /// <summary>The lease's first hold, which the store may list as confirmed even if it is withdrawn here.</summary>
     private RequestId _grantedHold;
 
@@ -70,7 +73,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>The holds that a write may drop from a journal, or null without one. See
     /// <see cref="StoreEffect.KnownHolds"/>.</summary>
     public RequestId[]? KnownHolds(Holder? holder) => HasJournal
-        ? [.. (holder?.Requests ?? []).Concat(_ended).Append(_grantedHold)
+        ? [.. (holder?.Requests ?? []).Concat(_ended).Concat(_notAdmitted).Append(_grantedHold)
             .Where(static each => !each.IsNone).Distinct()]
         : null;
 
@@ -92,6 +95,18 @@ internal sealed class ScopeRecorder(LeaseId lease)
         if (HasJournal && HolderRecorder.IsFinal(reason) && !HasEnded(request))
         {
             _ended.Add(request);
+        }
+    }
+
+    /// <summary>Withdraws the holds that have not been granted, so that their requests count as new when they are
+    /// repeated. The holder's last hold stays until it expires.</summary>
+    public void WithdrawUnwritten(Holder holder)
+    {
+        _notAdmitted.Clear();
+        foreach (var request in _unwritten.Where(request => holder.Count > 1 && holder.Has(request)))
+        {
+            _notAdmitted.Add(holder.Drop(request));
+            OnEnded(request, EndReason.Expired);
         }
     }
 
@@ -157,6 +172,11 @@ internal sealed class ScopeRecorder(LeaseId lease)
     public void OnWritten(in StoreEffect write)
     {
         _sync &= ~JournalSync.Unacknowledged;
+        if (!HasUnwritten)
+        {
+            _notAdmitted.Clear();
+        }
+
         if (IsGranter ? write.IsReentered : write.MoreTokens == Epoch.StepOfForeignReentry)
         {
             _reentry = ReentryRecording.Stored;
@@ -241,6 +261,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     private void Reset()
     {
         _unwritten.Clear();
+        _notAdmitted.Clear();
         _grantedHold = default;
         _endedInWrite = 0;
         _unwrittenInWrite = 0;

@@ -5,18 +5,11 @@ namespace LockActors.Engine;
 /// <param name="LastWrittenAt">When the machine wrote or loaded the lease before.</param>
 internal readonly record struct LeaseExtension(FencingToken Token, TimeSpan LastWrittenAt)
 {
-    /// <summary>Whether the lease is one of readers or permits.</summary>
-    public bool IsShared { get; init; }
-
     /// <summary>Whether the store has reported possible data loss since the previous extension.</summary>
     public bool IsRestore { get; init; }
 
     /// <summary>Whether another activation wrote the lease last.</summary>
     public bool IsClaim { get; init; }
-
-    /// <summary>Whether an acquire waits for it: of a new holder, a repeated request, or a re-entry, whose
-    /// confirmation counts too.</summary>
-    public bool ServesAcquire { get; init; }
 
     /// <summary>Whether a holder's renewal waits for it.</summary>
     public bool ServesRenewal { get; init; }

@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
@@ -86,4 +87,17 @@ public abstract class GrainAndStandby
     /// <summary>What a third activation answers to the try-acquire of another caller.</summary>
     private protected AnswerKind TryAsRival(LockMode mode = LockMode.Exclusive) =>
         Acquire(Key.Start(), Request(99, mode)).Kind;
+
+    /// <summary>Completes the store calls of a command, while the store admits no holder.</summary>
+    private protected Answer[] RunInGracePeriod(Rig rig, Answer[] answers)
+    {
+        while (rig.Effect.Verb != StoreVerb.None)
+        {
+            var isExtended = rig.Effect is { Verb: StoreVerb.Extend, Ttl.Ticks: > 0 }
+                && Key.Store.Apply(rig.Effect, Key.Now).Outcome == StoreOutcome.Done;
+            answers = [.. answers, .. isExtended ? rig.ExtendedForHoldersOnly() : rig.AnswerFrom(Key.Store)];
+        }
+
+        return answers;
+    }
 }

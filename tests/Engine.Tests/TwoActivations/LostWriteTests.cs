@@ -1,4 +1,3 @@
-using LockActors.Actors;
 using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
@@ -158,17 +157,5 @@ public class LostWriteTests : GrainAndStandby
         var pushed = Grain.AnswerFrom(Key.Store).To(3, AnswerKind.Granted);
 
         Assert.True(pushed.NeedsProxyConfirm);
-    }
-
-    private Answer[] RunInGracePeriod(Rig rig, Answer[] answers)
-    {
-        while (rig.Effect.Verb != StoreVerb.None)
-        {
-            var isExtended = rig.Effect is { Verb: StoreVerb.Extend, Ttl.Ticks: > 0 }
-                && Key.Store.Apply(rig.Effect, Key.Now).Outcome == StoreOutcome.Done;
-            answers = [.. answers, .. isExtended ? rig.ExtendedForHoldersOnly() : rig.AnswerFrom(Key.Store)];
-        }
-
-        return answers;
     }
 }

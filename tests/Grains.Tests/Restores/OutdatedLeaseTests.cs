@@ -93,7 +93,7 @@ public sealed class OutdatedLeaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Reentry_ThatWasRefusedAndRepeated_IsNotConfirmedUntilTheLeaseIsRenewed()
+    public async Task Reentry_ThatWasRefusedAndRepeated_IsNotGrantedUntilTheLeaseIsRenewed()
     {
         var held = (await TryAsync(LockMode.Exclusive)).Grant!;
         _table.OnSilenceEnded();
@@ -101,13 +101,11 @@ public sealed class OutdatedLeaseTests : IDisposable
         var reentry = new LockRequest { Id = RequestId.New(), ReentrancyScope = _scope, AlwaysConfirms = true };
         Assert.Equal(LockOutcome.Unavailable, (await Actor.AcquireAsync(reentry).Soon()).Outcome);
 
-        // The store has applied the write, so the repeated call finds its hold.
         _clock.Advance(1);
-        Assert.False((await Actor.AcquireAsync(reentry).Soon()).Grant!.Confirmed);
-        Assert.Equal(RenewOutcome.Unavailable, (await Actor.ConfirmAsync(held.LeaseId).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Unavailable, (await Actor.AcquireAsync(reentry).Soon()).Outcome);
 
         Assert.Equal(RenewOutcome.Renewed, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
-        Assert.Equal(RenewOutcome.Renewed, (await Actor.ConfirmAsync(held.LeaseId).Soon()).Outcome);
+        Assert.Equal(LockOutcome.Granted, (await Actor.AcquireAsync(reentry).Soon()).Outcome);
     }
 
     [Theory]
