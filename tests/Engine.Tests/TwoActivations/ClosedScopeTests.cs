@@ -57,5 +57,16 @@ public sealed class ClosedScopeTests : GrainAndStandby
         WhileClosed(next.Renew(lease), next).Only(AnswerKind.Renewed);
     }
 
+    /// <summary>Another activation may have found the failed write, and granted the hold provisionally.</summary>
+    [Fact]
+    public void FirstReentry_ThatIsWithdrawn_IsNotConfirmed()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Grain.Acquire(InScope(2));
+        Grain.Failed();
+
+        WhileClosed(Grain.Confirm(lease, Some.Request(2))).Only(AnswerKind.Unavailable);
+    }
+
     private Answer[] WhileClosed(Answer[] answers, Rig? at = null) => RunInGracePeriod(at ?? Grain, answers);
 }
