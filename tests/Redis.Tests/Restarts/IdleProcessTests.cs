@@ -139,15 +139,20 @@ public sealed class IdleProcessTests : IAsyncLifetime
         async Task<CommandCounts[]> CountPollsAsync()
         {
             await Task.WhenAll(cluster.Servers.Select(static server => server.AskAsync("CONFIG RESETSTAT")));
-            for (var poll = 0; poll < IdlePolls; poll++)
+
+            // The clock must stand still during a probe, which otherwise asks for the slot map every 250 ms.
+            for (var step = 0; step < IdlePolls * 6 * 4; step++)
             {
-                _clock.Advance(6);
-                await Task.WhenAll(
-                    monitor.Periods.All.Select(static grace => grace.ProbeOnce(_ => Task.CompletedTask)));
+                await UntilProbedAsync();
+                _clock.Advance(0.25);
             }
 
+            await UntilProbedAsync();
             return await Task.WhenAll(cluster.Servers.Select(CommandCounts.ReadAsync));
         }
+
+        Task UntilProbedAsync() =>
+            Task.WhenAll(monitor.Periods.All.Select(static grace => grace.ProbeOnce(_ => Task.CompletedTask)));
     }
 
     private async Task<LocalLockService> StartAsync(int masters, bool requiresNoEviction = false)
