@@ -1,6 +1,7 @@
 using LockActors.Actors;
 using LockActors.Actors.Monitoring;
 using LockActors.Engine;
+using LockActors.Monitoring;
 using LockActors.TestKit;
 
 namespace LockActors.Grains.Tests;
@@ -177,6 +178,28 @@ public sealed class OutdatedLeaseTests : IDisposable
 
         var expected = loss == Loss.AfterTheLoad ? LockOutcome.Granted : LockOutcome.Unavailable;
         Assert.Equal(expected, (await TryAsync(mode)).Outcome);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive, LockMode.Exclusive, 0)]
+    [InlineData(LockMode.Shared, LockMode.Exclusive, 0)]
+    [InlineData(LockMode.Shared, LockMode.Shared, 1)]
+    public async Task Timeout_AtAClosedLease_CountsAsAStoreFailureOnlyIfNoHolderWasInItsWay(
+        LockMode held, LockMode wanted, int storeFailures)
+    {
+        await TryAsync(held);
+        _table.OnSilenceEnded();
+        Restore();
+        var wait = TimeSpan.FromSeconds(1);
+        var waiting = Actor.AcquireAsync(new() { Id = RequestId.New(), Mode = wanted, Wait = wait, Hold = 2 * wait });
+
+        _clock.Advance(1);
+
+        await waiting.Soon();
+        var report = _table.Monitor.ReadContention(ContentionWindow.Of(null, _clock.GetUtcNow()), []);
+        var family = Assert.Single(report.Families);
+        Assert.Equal(
+            (1 - storeFailures, storeFailures), (family.Timeouts, family.Failures?.StoreUnavailable ?? 0));
     }
 
     [Fact]

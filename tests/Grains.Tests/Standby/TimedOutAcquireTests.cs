@@ -24,12 +24,12 @@ public sealed class TimedOutAcquireTests
         grains.ReturnsForAll(grain);
         using var transport = new OrleansTransport(grains, new(), new SimClock());
         var calls = new RepeatedCalls(transport, Some.Key);
-        var call = new AcquireCall { RequestId = Guid.NewGuid(), Scope = Guid.NewGuid() };
+        var call = new AcquireCall { RequestId = Guid.NewGuid(), Scope = Guid.NewGuid(), ReentrantOwner = "a" };
 
         calls.Add(call, Task.FromException<AcquireResult>(new TimeoutException()));
         calls.OnRequestEnded();
 
         var probe = await resent.Task.Soon();
-        Assert.Equal((call.RequestId, Guid.Empty), (probe.RequestId, probe.Scope));
+        Assert.Equal((call.RequestId, Guid.Empty, null), (probe.RequestId, probe.Scope, probe.ReentrantOwner));
     }
 }
