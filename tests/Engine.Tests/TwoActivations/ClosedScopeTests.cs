@@ -18,6 +18,19 @@ public sealed class ClosedScopeTests : GrainAndStandby
     }
 
     [Fact]
+    public void Reentry_ThatWasNotAdmittedAndIsTheLastHold_EndsAfterTheConfirmWindow()
+    {
+        var lease = Hold(Grain, InScope(1));
+        Grain.Acquire(InScope(2));
+        var answers = WhileClosed(Grain.Release(lease, Some.Request(1)));
+        Assert.Equal([AnswerKind.Unavailable, AnswerKind.Released], answers.Select(static each => each.Kind));
+
+        PassConfirmWindow(Grain);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Fact]
     public void Reentry_ThatIsRepeated_DoesNotProlongTheLease()
     {
         Hold(Grain, InScope(1));
