@@ -31,7 +31,7 @@ internal struct Holders()
     public bool IsClosed { get; set; }
 
     /// <summary>Whether the store renews an exclusive lease, but admits no further hold.</summary>
-    public readonly bool IsClosedScope => IsClosed && Only is not null;
+    public readonly bool IsClosedExclusive => IsClosed && Only is not null;
 
     public readonly bool AreSeveral => _byLease is not null;
 
@@ -145,6 +145,9 @@ internal struct Holders()
 
     public readonly bool HasScope(ReentrancyScope scope) =>
         !scope.IsNone && (Only?.Scope == scope || (_byLease?.Values.Any(holder => holder.Scope == scope) ?? false));
+
+    /// <summary>Whether the lease has been re-entered, even if the store does not know that yet.</summary>
+    public readonly bool HaveReentered(in Lease lease) => lease.IsReentered || Only?.Count > 1;
 
     /// <summary>Whether a request fits, and no waiter of another process comes first.</summary>
     public readonly bool AreOpenTo(LockRequest request) => !IsClosed && Fits(request);

@@ -144,7 +144,7 @@ internal struct PendingRenewals
             && holders.Permits.HasRoomFor(request) ? request : null;
 
         // A closed lease may open only with a renewal. Acquires that are repeated until then must let it expire.
-        var wanted = holders.IsClosedScope ? WithoutAcquires(lease.IsReentered) : _calls.All;
+        var wanted = holders.IsClosedExclusive ? WithoutAcquires(holders.HaveReentered(lease)) : _calls.All;
         return lease.Extension(wanted, sharesPermits, isDone: holders.Only?.IsDone == true, limits, now) with
         {
             Limit = joining?.Limit ?? holders.Limits.Current,
@@ -152,7 +152,7 @@ internal struct PendingRenewals
             HoldersLimit = holders.Limits.AllMix ? StoreEffect.NoFixedLimit : holders.Limits.Current,
             Permits = holders.CountsPermits ? holders.Permits.Ask(next) : 0,
             PermitsInUse = holders.CountsPermits ? Math.Max(1, holders.Permits.Taken) : 0,
-            IsReentered = lease.IsReentered || holders.Only?.Count > 1,
+            IsReentered = holders.HaveReentered(lease),
         };
     }
 
