@@ -24,6 +24,10 @@ internal sealed class SharedStoreProbe(
     /// </summary>
     private readonly LockKey _key = LockKey.Parse($"{LockKey.SiloProbePrefix}{silo.SiloAddress.Endpoint}");
 
+    /// <summary>Every probe has the same id, so a lease that a failed call has left does not block the next one.
+    /// </summary>
+    private readonly LeaseId _lease = LeaseId.New();
+
     private FencingToken _fence;
     private bool _hasLoggedForbidden;
 
@@ -104,7 +108,7 @@ internal sealed class SharedStoreProbe(
     private StoreEffect NewLease() => new()
     {
         Verb = StoreVerb.Place,
-        Lease = LeaseId.New(),
+        Lease = _lease,
         OldLeftAtMost = TimeSpan.MaxValue,
         Token = _fence = new(Math.Max(time.UnixMicroseconds(), _fence.Value + 1)),
         TokenBlock = 1,
