@@ -243,9 +243,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         {
             RoundTrip = RoundTrip,
         }.RunAsync(_schedule.AnswerBy, cancellationToken).ConfigureAwait(false);
-        if (reply.Outcome == LockOutcome.Ended && request.IsReentrant)
+        if (reply.Outcome == LockOutcome.Ended && (request.IsReentrant || request.Mode != LockMode.Exclusive))
         {
-            // Another activation may still list the hold, and the scope's next request would keep its lease alive.
+            // Another activation may still list the hold or the share, in a lease that other holders keep alive.
             BackgroundWork.Run(() => ReleaseUnusedAsync(grant.LeaseId), static _ => { });
         }
 
