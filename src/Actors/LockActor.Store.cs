@@ -101,7 +101,7 @@ public sealed partial class LockActor
                 _outdatedGuard.OnStoreCall(coordinator);
             }
 
-            if (effect.Verb is StoreVerb.Place or StoreVerb.Replace
+            if ((effect.Verb is StoreVerb.Place or StoreVerb.Replace || effect.ServesGrant)
                 && _table.GrantGuard?.MayGrantAsync() is { } mayGrant
                 && !(mayGrant.IsCompletedSuccessfully && mayGrant.Result))
             {

@@ -1,8 +1,8 @@
 namespace LockActors.Actors;
 
-/// <summary>Lets the host of lock actors delay or forbid the writing of new leases.</summary>
+/// <summary>Lets the host of lock actors delay or forbid the writing of new leases, holders and holds.</summary>
 internal interface IGrantGuard
 {
-    /// <summary>Whether a new lease may be written. It is called within an actor's turn, and must not block.</summary>
+    /// <summary>Whether a grant may be written. It is called within an actor's turn, and must not block.</summary>
     Task<bool> MayGrantAsync();
 }

@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Grains;
 
-/// <summary>Keeps a silo that was declared dead during a process pause from writing new leases when it resumes.
-/// </summary>
+/// <summary>Keeps a silo that was declared dead during a process pause from storing new leases, holders and
+/// holds when it resumes.</summary>
 /// <remarks>Such a silo runs for a moment before Orleans terminates it, and serves the acquires in its socket buffers.
 /// Their callers have cancelled them at its successor, so each lease would block its lock for a whole TTL. Mutual
 /// exclusion does not depend on this guard, so it allows grants if the membership table does not answer.</remarks>

@@ -52,6 +52,31 @@ public sealed class SiloPauseGuardTests : IDisposable
         Assert.Null((await _store.LoadAsync("key")).Lease);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task FurtherHolder_AtASiloThatWasDeclaredDeadMeanwhile_IsNotStored(LockMode mode)
+    {
+        var request = new LockRequest
+        {
+            Id = RequestId.New(),
+            Mode = mode,
+            Limit = mode == LockMode.Semaphore ? 2 : 0,
+            ReentrancyScope = mode == LockMode.Exclusive ? Some.Scope("a") : default,
+            Ttl = 3 * Pause,
+        };
+        Assert.True((await Actor.AcquireAsync(request).Soon()).IsGranted);
+        _clock.Pause(Pause);
+        var stored = (await _store.LoadAsync("key")).Lease;
+
+        var late = Actor.AcquireAsync(request with { Id = RequestId.New() }).Soon();
+        ListAs(SiloStatus.Dead);
+
+        Assert.Equal(LockOutcome.Unavailable, (await late).Outcome);
+        Assert.Equal(stored, (await _store.LoadAsync("key")).Lease);
+    }
+
     [Fact]
     public async Task Ping_OfASiloThatWasDeclaredDeadMeanwhile_CountsAsSilence()
     {
