@@ -12,6 +12,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         // In a store without holder records, a standby lets a request wait for the permit that the paused grain has
         // written for it.
         (541, Rule.NoOrphanedLease),
+
+        // In such a store, the repeated request of a reader gets a second share from the successor of a dead silo.
+        (251, Rule.SameGrant),
     ];
 
     [Theory]
