@@ -277,10 +277,10 @@ public sealed partial class LockMachine
         var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
         var wasRestorer = _lease.IsRestoredHere;
         ForgetLease();
-        foreach (var waiter in _queue.All)
+        if (found is not null && IsOwnSharedLease(found))
         {
-            // The activation that has written the lease may have served the waiter since its last poll here.
-            waiter.IsRerouted |= RecordsHolders && found is not null && IsOwnSharedLease(found);
+            // The activation that has written the lease may have served a waiter since its last poll here.
+            MarkWaitersRerouted();
         }
 
         // The holds of a superseded lease would get its old token. It blocks the key like the lease of another client.
