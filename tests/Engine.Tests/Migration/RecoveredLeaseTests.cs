@@ -64,6 +64,7 @@ public class RecoveredLeaseTests
     public void Release_OfAnExpiredGrantThatIsStillStored_CountsIfItWasExtendedElsewhere(int epoch, AnswerKind expected)
     {
         _next.Acquire(1, wait: 60, hold: 0, confirm: true);
+        _next.Advance(0.1).Only(AnswerKind.Queued);
         _next.Load(null);
         var placed = _next.Effect;
         _next.Placed();

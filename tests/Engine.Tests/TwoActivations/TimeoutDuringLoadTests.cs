@@ -48,6 +48,11 @@ public sealed class TimeoutDuringLoadTests : GrainAndStandby
         {
             Standby.AnswerFrom(Key.Store);
         }
+        else
+        {
+            Standby.Advance(0.1).Only(AnswerKind.Queued);
+            Pass(0.1);
+        }
 
         Assert.Equal(StoreVerb.Load, Standby.Effect.Verb);
     }
