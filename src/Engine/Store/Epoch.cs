@@ -22,6 +22,10 @@ internal readonly record struct Epoch(int Tokens)
     /// of its own write.</summary>
     public const int StepOfSharedClaim = 2;
 
+    /// <summary>The tokens at which a lease takes no further hold, after about 500 million re-entries. The rest of the
+    /// range is left for releases and claims.</summary>
+    public const int MaxTokens = 2_100_000_000;
+
     /// <summary>The epoch of a shared lease. A write that names it depends on no epoch.</summary>
     public static Epoch None => default;
 
@@ -33,6 +37,8 @@ internal readonly record struct Epoch(int Tokens)
 
     /// <summary>Whether it is the epoch of an exclusive lease.</summary>
     public bool Exists => Tokens > 0;
+
+    public bool IsExhausted => Tokens >= MaxTokens;
 
     public static Epoch Of(LeaseId lease, int tokens) => lease.IsOfGroup ? None : new(tokens);
 
