@@ -120,9 +120,11 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
 
     /// <summary>Whether the request may have left a lease or a hold behind. A call without an answer may be granted at
     /// any time, even after a later call was turned away. The write of a re-entry may have succeeded although it has
-    /// failed. So may that of a shared holder, whose request a lock client never repeats.</summary>
+    /// failed. So may that of a shared holder, or of a silent grain whose call was resent. Those are undone only for a
+    /// lock client, which never repeats its request.</summary>
     protected override bool MayHaveLeftSomething => _wasEverUnanswered || Request.IsReentrant
-        || Request is { Mode: not LockMode.Exclusive, Raises.IsNone: true, IsInProcess: true };
+        || (Request is { Raises.IsNone: true, IsInProcess: true }
+            && (Request.Mode != LockMode.Exclusive || _resentAt is not null));
 
     protected override TimeSpan RoundTrip => _roundTrip;
 
