@@ -137,7 +137,8 @@ public sealed partial class LockMachine
             if (Scope is not null && migration.Left.Holds.Count > 0)
             {
                 // The holds were loaded a moment ago, so one of them is left.
-                Scope.Load(lease!, _holders.Only!, (migration.Left.Holds, Epoch.Of(held)), Ended, ConfirmDeadline);
+                var remembered = (migration.Left.Holds, Epoch.Of(held), mayBeLost);
+                Scope.Load(lease!, _holders.Only!, remembered, Ended, ConfirmDeadline);
             }
 
             migration.MarkDoneHolds(_holders.Only);

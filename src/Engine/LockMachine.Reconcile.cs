@@ -176,9 +176,8 @@ public sealed partial class LockMachine
         }
 
         var calls = _renewals.TakeAll();
-        var knownIn = _lease.MayBeLost && stored.IsAfter(known) ? stored : known;
-        var isHeld = scope.Load(
-            found, holder, holder.MayHaveMoreRequests ? null : (holder.Requests, knownIn), Ended, ConfirmDeadline);
+        var remembered = (holder.Requests, known, _lease.MayBeLost);
+        var isHeld = scope.Load(found, holder, holder.MayHaveMoreRequests ? null : remembered, Ended, ConfirmDeadline);
         _lease.OnReloaded(new(found, fence, _limits, _store.Since, At), knowsAllHolds: scope.IsGranter);
         _tokens.RaiseTo(_lease.Fence);
         holder.Token = found.Token;

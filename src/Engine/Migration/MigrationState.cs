@@ -59,10 +59,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool MayBeRestoredAs(LeaseId adopted, FencingToken fence, TimeSpan now) =>
         IsRenamedTo(adopted, now) && (MayBeLost || fence < Left.Fence);
 
-    /// <summary>Whether the store has the exported lease under another id or with less time, and no data loss is known.
-    /// A claim or a slow migration may be the cause, or a loss that has yet to be noticed.</summary>
-    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) =>
-        !MayBeLost && Array.Exists(loaded, found => IsRenamedTo(found.Lease, now) || LacksRenewal(found, now));
+    /// <summary>Whether the store has the exported lease under another id, with less time or without one of its holds,
+    /// and no data loss is known. Another activation or a slow migration may be the cause, or a loss that has yet to be
+    /// noticed.</summary>
+    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) => !MayBeLost
+        && Array.Exists(loaded, found => IsRenamedTo(found.Lease, now) || LacksRenewal(found, now) || LacksHold(found));
 
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
@@ -198,6 +199,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// always a little shorter.</summary>
     private bool LacksRenewal(RestoredLease found, TimeSpan now) =>
         LeaseAt(now) is { } exported && exported.Lease == found.Lease && found.Left < exported.Left * 9 / 10;
+
+    private bool LacksHold(RestoredLease found) => found.Lease == Left.Lease?.Lease
+        && ScopeJournal.Read(found) is { } journal && !Left.Holds.All(journal.ContainsKey);
 
     /// <summary>Adds the details that the journal lacks to the loaded holders. The journal has the whole TTL of an
     /// unconfirmed grant, but that grant must still expire with its confirm window.</summary>

@@ -190,19 +190,20 @@ internal sealed class ScopeRecorder(LeaseId lease)
 
     /// <summary>Gives the holder the holds that a load has found, unless they have ended here.</summary>
     /// <param name="remembered">The holds that were known in an epoch, or null. They count too if the store has missed
-    /// or lost a write, or has no journal.</param>
+    /// or lost a write, or has no journal. After a data loss, even a later epoch may continue from an earlier one.
+    /// </param>
     /// <param name="confirmBy">When the unconfirmed holds of other activations are withdrawn.</param>
     /// <returns>False if no hold is left.</returns>
     public bool Load(
         RestoredLease found,
         Holder holder,
-        (IEnumerable<RequestId> Holds, Epoch Epoch)? remembered,
+        (IEnumerable<RequestId> Holds, Epoch Epoch, bool MayBeLost)? remembered,
         EndedRequests? outcomes,
         TimeSpan confirmBy)
     {
         var journal = ScopeJournal.Read(found);
         var holds = ScopeJournal.HoldsOf(found);
-        var isChanged = remembered is null || Epoch.Of(found).IsAfter(remembered.Value.Epoch);
+        var isChanged = remembered is not { } known || (!known.MayBeLost && Epoch.Of(found).IsAfter(known.Epoch));
         var trustsMemory = remembered is { Epoch: var epoch }
             && (!isChanged || (journal is null && MissesNoHold(epoch, Epoch.Of(found))));
         foreach (var request in trustsMemory ? remembered!.Value.Holds.Except(_unwritten) : [])

@@ -2,8 +2,8 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-/// <summary>The store loses its data around the migration of a key. A standby may restore the shared lease from
-/// outdated memory before the next activation has loaded it.</summary>
+/// <summary>The store loses its data around the migration of a key. A standby may restore or change the lease from
+/// an outdated state before the next activation has loaded it.</summary>
 public sealed class MigrationDuringDataLossTests : GrainAndStandby
 {
     [Theory]
@@ -106,6 +106,31 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
     }
 
     [Fact]
+    public void Hold_ThatALaterEpochLacksAfterAFailover_KeepsOthersOut()
+    {
+        var (next, lease) = MigrateScopeThatAStandbyReenters(losesSecondHold: true);
+
+        Key.Run(next, static rig => rig.Reclaim());
+        Release(next, lease, 1);
+        Release(next, lease, 3);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+        Assert.Equal(0, Release(next, lease, 2).HoldsLeft);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void FirstLoad_OfAScope_NeedsAProbeIfItLacksAHold(bool isLost)
+    {
+        var (next, lease) = MigrateScopeThatAStandbyReenters(losesSecondHold: isLost);
+
+        next.Renew(lease);
+
+        Assert.Equal(isLost, next.Machine.IsContradictedBy([Key.Store.Load(Key.Now).Lease!]));
+    }
+
+    [Fact]
     public void Holder_ThatAStandbyHasReleasedDuringTheMigration_KeepsNoWriterOut()
     {
         var first = Hold(Standby, Request(1, LockMode.Shared));
@@ -117,5 +142,18 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
         Release(next, first, 1);
 
         Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    /// <summary>Migrates a scope with holds 1 and 2. The standby then adds hold 3, in a later epoch.</summary>
+    private (Rig Next, LeaseId Lease) MigrateScopeThatAStandbyReenters(bool losesSecondHold)
+    {
+        var lease = Hold(Grain, InScope(1));
+        var replica = Key.Store.Copy();
+        Hold(Grain, InScope(2));
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(losesSecondHold ? replica : Key.Store);
+        Hold(Standby, InScope(3));
+        return (next, lease);
     }
 }

@@ -155,7 +155,7 @@ public sealed class ScopeRecorderTests
     [InlineData("E1")]
     [InlineData(null)]
     public void Load_WithoutAnyHoldLeft_SaysSo(string? journal) =>
-        Assert.False(_scope.Load(Stored(epoch: 1, journal), _holder, ([], new(1)), outcomes: null, At(0)));
+        Assert.False(_scope.Load(Stored(epoch: 1, journal), _holder, ([], new(1), false), outcomes: null, At(0)));
 
     [Theory]
     [InlineData("E1 H2", true)]
@@ -286,5 +286,5 @@ public sealed class ScopeRecorderTests
     }
 
     private bool Load(RestoredLease found, int? rememberedEpoch = null, EndedRequests? outcomes = null) => _scope.Load(
-        found, _holder, rememberedEpoch is { } epoch ? (_holder.Requests, new(epoch)) : null, outcomes, At(60));
+        found, _holder, rememberedEpoch is { } epoch ? (_holder.Requests, new(epoch), false) : null, outcomes, At(60));
 }

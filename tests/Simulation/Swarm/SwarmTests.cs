@@ -177,6 +177,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "27320290 --only GrainCallers,Readers,Upgrades,NestedScopes,SharedScopes,SavedLocks,SecondSilo,ThirdSilo,"
         + "SiloKills,Shutdowns,StoreCuts,DataLoss,AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "29528377 --only GrainCallers,Readers,NestedScopes,Handoffs,Cancellations,SecondSilo,ThirdSilo,TenantFilter,"
+        + "Shutdowns,Failovers,LateMessages,CoincidingFaults")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
