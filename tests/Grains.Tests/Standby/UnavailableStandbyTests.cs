@@ -36,10 +36,10 @@ public sealed class UnavailableStandbyTests
                 case [Guid id] when id == request.Id.Value:
                     isCancelled = true;
                     return ValueTask.FromResult(CancelOutcome.Cancelled);
+                case var _ when method.ReturnType == typeof(ValueTask):
+                    return ValueTask.CompletedTask;
                 default:
-                    return method.ReturnType == typeof(ValueTask)
-                        ? ValueTask.CompletedTask
-                        : ValueTask.FromResult(CancelOutcome.Unknown);
+                    return ValueTask.FromResult(CancelOutcome.Unknown);
             }
         };
 
