@@ -167,9 +167,8 @@ public sealed partial record AcquireOptions
 
     internal TimeSpan WaitOrMaxValue => Wait == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : Wait;
 
-    /// <summary>Whether a timed-out wait is followed by one try-acquire. A wait can be shorter than the round trips of
-    /// a grant, and must not fail where a try-acquire would succeed.</summary>
-    internal bool EndsWithATry => WaitOrMaxValue < TimeSpan.FromSeconds(1);
+    /// <summary>Whether a timed-out wait is followed by one try-acquire.</summary>
+    internal bool EndsWithATry => WaitOrMaxValue < LockRequest.ShortWait;
 
     /// <summary>How long a wait cycle must last before this caller treats it as a deadlock.</summary>
     internal TimeSpan DeadlockPatience => GivenDetectDeadlocks is true

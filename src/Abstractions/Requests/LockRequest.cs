@@ -13,6 +13,10 @@ public sealed partial record LockRequest
     /// <summary>How long a caller over Orleans waits for an answer before it may turn to another activation.</summary>
     internal static readonly TimeSpan OverdueAfter = TimeSpan.FromMilliseconds(400);
 
+    /// <summary>A wait below this can be shorter than the round trips of a grant. It must not fail where a try-acquire
+    /// would succeed.</summary>
+    internal static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(1);
+
     /// <summary>The idempotency key of the request; a retry uses the same id. Required.</summary>
     public required RequestId Id { get; init; }
 

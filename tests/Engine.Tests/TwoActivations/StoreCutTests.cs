@@ -90,12 +90,12 @@ public sealed class StoreCutTests : GrainAndStandby
     [Fact]
     public void LateRequest_WhoseWaitEndsBeforeTheStandbyHasReadTheStore_IsUnavailable()
     {
-        var request = Request(1) with { Wait = TimeSpan.FromSeconds(0.5), Hold = TimeSpan.FromSeconds(0.5) };
+        var request = Request(1) with { Wait = TimeSpan.FromSeconds(1), Hold = TimeSpan.FromSeconds(1) };
         Hold(Grain, request);
         Standby.Renew(7);
         Standby.Acquire(Overdue(request));
 
-        Standby.Advance(0.5).Only(AnswerKind.Unavailable);
+        Standby.Advance(1).Only(AnswerKind.Unavailable);
     }
 
     [Fact]
