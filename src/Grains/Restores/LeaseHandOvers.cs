@@ -112,7 +112,8 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
 
     private Task OnClaimedAsync(HandOver one, int settledLosses)
     {
-        if (one.Message.ConfirmedHolder is not null)
+        // A grain that has missed the migration state knows only the holders that it has found in the store.
+        if (one.Message.ConfirmedHolder is not null || one.Lease is { IsReentered: true } or { Lease.IsOfGroup: true })
         {
             return DismissUnlessDataWasLostAsync(one.Former, settledLosses);
         }

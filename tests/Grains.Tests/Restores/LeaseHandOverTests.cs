@@ -92,6 +92,26 @@ public sealed class LeaseHandOverTests : IDisposable
     }
 
     /// <summary>An earlier semaphore that was restored from outdated memory raises the fencing counter too.</summary>
+    /// <summary>Without migration state, the grain knows only the holders that the store had when it was read.
+    /// </summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Claim_OfALeaseWithSeveralHoldsWhileTheStoreMayHaveLostData_DoesNotCount(LockMode mode)
+    {
+        var grant = await HandOverWithTwoHoldsAsync(mode);
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        _detector.AnswersProbes = false;
+
+        await CheckAsync();
+        Assert.False(_former.FormerOwners.IsEmpty);
+
+        _detector.AnswersProbes = true;
+        await CheckAsync();
+        Assert.True(_former.FormerOwners.IsEmpty);
+    }
+
     [Fact]
     public async Task Lease_ThatIsMissingWhileTheStoreMayHaveLostData_DoesNotCountAsEnded()
     {
@@ -334,6 +354,17 @@ public sealed class LeaseHandOverTests : IDisposable
         var request = PausingCluster.Request(mode) with { Ttl = ttl ?? LockRequest.DefaultTtl };
         var reply = await actor.AcquireAsync(request).Soon();
         return (reply.Grant!, actor, (await _former.HandOverAsync(actor, default).Soon())!);
+    }
+
+    /// <returns>The first grant.</returns>
+    private async Task<LockGrant> HandOverWithTwoHoldsAsync(LockMode mode)
+    {
+        var actor = _former.Get(Key, Host(isStandby: false));
+        var request = PausingCluster.Request(mode) with { ReentrancyScope = Some.Scope("a") };
+        var first = await actor.AcquireAsync(request).Soon();
+        Assert.True((await actor.AcquireAsync(request with { Id = RequestId.New() }).Soon()).IsGranted);
+        await _former.HandOverAsync(actor, default).Soon();
+        return first.Grant!;
     }
 
     private async Task<(LeaseId OfGrain, LeaseId OfStandby)> RestoreWithoutHolderOfStandbyAsync(LockMode mode)

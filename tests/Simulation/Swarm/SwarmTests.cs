@@ -180,6 +180,15 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "29528377 --only GrainCallers,Readers,NestedScopes,Handoffs,Cancellations,SecondSilo,ThirdSilo,TenantFilter,"
         + "Shutdowns,Failovers,LateMessages,CoincidingFaults")]
+    [InlineData(
+        "29600121 --only GrainCallers,NestedScopes,SharedScopes,Handoffs,SecondSilo,ThirdSilo,Shutdowns,Failovers,"
+        + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "29601368 --only GrainCallers,NestedScopes,SharedScopes,Handoffs,SecondSilo,ThirdSilo,Shutdowns,Failovers,"
+        + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData(
+        "29602693 --only GrainCallers,NestedScopes,SharedScopes,Handoffs,SecondSilo,ThirdSilo,Shutdowns,Failovers,"
+        + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 

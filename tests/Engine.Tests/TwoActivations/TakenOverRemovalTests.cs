@@ -1,0 +1,41 @@
+namespace LockActors.Engine.Tests;
+
+/// <summary>An activation that has taken a lease over may have read it from a replica that lacks a holder. Its removal
+/// must wait for the grace period, in which the former owner restores that holder.</summary>
+public sealed class TakenOverRemovalTests : GrainAndStandby
+{
+    [Theory]
+    [InlineData(LockMode.Exclusive, true, true)]
+    [InlineData(LockMode.Shared, false, true)]
+    [InlineData(LockMode.Semaphore, false, true)]
+    [InlineData(LockMode.Exclusive, false, false)]
+    public void Removal_OfALoadedLease_PresumesNoDataLossIfItMayHaveOtherHolds(
+        LockMode mode, bool hasScope, bool expected)
+    {
+        var lease = Hold(Grain, hasScope ? InScope(1) : Request(1, mode));
+
+        Assert.Equal(expected, RemovalAt(Key.Start(), lease).MustExist);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public void Removal_OfALeaseThatWasGrantedHere_DoesNotWaitForTheGracePeriod(LockMode mode)
+    {
+        var lease = Hold(Grain, InScope(1) with { Mode = mode });
+
+        Assert.False(RemovalAt(Grain, lease).MustExist);
+    }
+
+    private StoreEffect RemovalAt(Rig activation, LeaseId lease)
+    {
+        activation.Release(lease, Request(1).Id);
+        while (activation.Effect.Verb is not (StoreVerb.Remove or StoreVerb.None))
+        {
+            activation.AnswerFrom(Key.Store);
+        }
+
+        Assert.Equal(StoreVerb.Remove, activation.Effect.Verb);
+        return activation.Effect;
+    }
+}
