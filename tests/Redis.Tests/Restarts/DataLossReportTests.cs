@@ -168,6 +168,30 @@ public sealed class DataLossReportTests
         Assert.True(Assert.Single(losses).IsFirstContact);
     }
 
+    /// <summary>The first silo of a new cluster would otherwise refuse to be a standby for some seconds.</summary>
+    [RedisFact]
+    public async Task FirstContact_AfterTheGracePeriodOfTheServer_ConcernsOnlyListenersWithData()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        await Poll.UntilAsync(
+            async () => !(await rig.Server.AskAsync("INFO server")).Contains(
+                "uptime_in_seconds:0", StringComparison.Ordinal),
+            "an uptime that exceeds the grace period",
+            LockRequests.Patience);
+        await rig.FlushAsync();
+        var store = Store(rig, rig.Server.EndPoint);
+        var detector = store.Find<IDetectsDataLoss>()!;
+        Listener idle = new(HasDataToRestore: false), holding = new(HasDataToRestore: true);
+        detector.DataLost += static loss => loss.Extend(TimeProvider.System);
+        store.MayHaveForgotten += idle.OnDataLoss;
+        store.MayHaveForgotten += holding.OnDataLoss;
+
+        await Poll.UntilAsync(
+            async () => await detector.ProbeAsync("k") && holding.WasTold, "the report", LockRequests.Patience);
+
+        Assert.False(idle.WasTold);
+    }
+
     [RedisFact]
     public async Task Loss_DuringAnExtension_SupersedesTheEarlierOne()
     {
@@ -240,5 +264,12 @@ public sealed class DataLossReportTests
             var reply = await rig.Service(process).TryAsync(key);
             Assert.Contains("(GracePeriod)", reply.Cause, StringComparison.Ordinal);
         }
+    }
+
+    private sealed record Listener(bool HasDataToRestore) : IDataLossListener
+    {
+        public bool WasTold { get; private set; }
+
+        public void OnDataLoss() => WasTold = true;
     }
 }

@@ -69,8 +69,8 @@ internal sealed class RestartMonitor : IDisposable
     public bool MayHaveEndedLeases =>
         Volatile.Read(ref _changedAt) is > long.MinValue and var at && _time.Monotonic().Ticks - at < _maxTtl.Ticks;
 
-    private bool HasDataToRestore => MayHaveForgotten?.GetInvocationList()
-        .Any(static handler => handler.Target is not IDataLossListener { HasDataToRestore: false }) == true;
+    private IEnumerable<Action> HandlersWithData => (MayHaveForgotten?.GetInvocationList() ?? []).Cast<Action>()
+        .Where(static handler => handler.Target is not IDataLossListener { HasDataToRestore: false });
 
     /// <summary>Forgets all servers, because any of them may have changed, and probes each until it answers.</summary>
     public void Invalidate()
@@ -137,7 +137,8 @@ internal sealed class RestartMonitor : IDisposable
             grace.ExpectAgain();
         }
 
-        var isIdle = !HasDataToRestore && Periods.All.All(static grace => grace.AnnouncedLength == TimeSpan.Zero);
+        var isIdle = !HandlersWithData.Any()
+            && Periods.All.All(static grace => grace.AnnouncedLength == TimeSpan.Zero);
         if (!isIdle)
         {
             BackgroundWork.Watch(_search.CheckReplicasAsync(connection), static _ => { });
@@ -268,6 +269,23 @@ internal sealed class RestartMonitor : IDisposable
         {
             // The connection ended in the grace period, and restored leases may not have arrived. Or there is no
             // earlier marker to compare: a shard has a new one, or the old server failed before the first probe.
+            OnFoundInGracePeriod(grace, report);
+        }
+    }
+
+    /// <summary>A silo extends the grace period at its first contact with a Redis that may be new. That alone is no
+    /// sign of a data loss, so it concerns only those who have something to restore.</summary>
+    private void OnFoundInGracePeriod(GracePeriod grace, RestartProbeResult report)
+    {
+        if (grace is { Loss.IsFirstContact: true, RegularLeft.Ticks: 0 } && report.ExtendedFor <= TimeSpan.Zero)
+        {
+            foreach (var handler in HandlersWithData)
+            {
+                handler();
+            }
+        }
+        else
+        {
             MayHaveForgotten?.Invoke();
         }
     }
