@@ -32,14 +32,14 @@ public sealed class UnavailableStandbyTests
             {
                 case [AcquireCall]:
                     acquire.OnRetriedElsewhere(new TaskCompletionSource<AcquireResult>().Task);
-                    return ValueTask.FromResult(new AcquireResult { Outcome = LockOutcome.Unavailable });
+                    return new ValueTask<AcquireResult>(new AcquireResult { Outcome = LockOutcome.Unavailable });
                 case [Guid id] when id == request.Id.Value:
                     isCancelled = true;
-                    return ValueTask.FromResult(CancelOutcome.Cancelled);
+                    return new ValueTask<CancelOutcome>(CancelOutcome.Cancelled);
                 case var _ when method.ReturnType == typeof(ValueTask):
                     return ValueTask.CompletedTask;
                 default:
-                    return ValueTask.FromResult(CancelOutcome.Unknown);
+                    return new ValueTask<CancelOutcome>(CancelOutcome.Unknown);
             }
         };
 
