@@ -27,5 +27,5 @@ internal interface ISiloRestoreGrain : IGrainWithStringKey
     /// <returns>For each lease, whether a grain of this silo restores it from now on.</returns>
     [Alias("Claim")]
     [ResponseTimeout("00:00:05")]
-    Task<bool[]> ClaimAsync(HandedOverLease[] leases);
+    Task<HandOverClaim[]> ClaimAsync(HandedOverLease[] leases);
 }

@@ -130,6 +130,10 @@ internal struct Lease
     /// longer than this process's limits allow.</summary>
     public readonly bool IsGrantedHere => State is LeaseState.Granted or LeaseState.Private;
 
+    /// <summary>Whether only the store has told of its holders, and no activation that has served them.</summary>
+    public readonly bool IsKnownOnlyFromStore =>
+        !IsGrantedHere && (MigratedUntil is null || State == LeaseState.Recovered);
+
     /// <summary>Whether this machine has granted all holders of a shared lease, or has loaded them.</summary>
     public readonly bool KnowsAllHolders => IsGrantedHere || Knowledge.HasLoadedHolders;
 

@@ -17,5 +17,5 @@ internal interface IRestorePeers
     Task<LeaseReport?> ReportIfRestoredAsync(Peer silo, string serverId);
 
     /// <inheritdoc cref="ISiloRestoreGrain.ClaimAsync"/>
-    Task<bool[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases);
+    Task<HandOverClaim[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases);
 }

@@ -74,14 +74,14 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
     }
 
     /// <inheritdoc cref="ISiloRestoreGrain.ClaimAsync"/>
-    public Task<bool[]> ClaimAsync(HandedOverLease[] leases) => Task.WhenAll(leases.Select(ClaimAsync));
+    public Task<HandOverClaim[]> ClaimAsync(HandedOverLease[] leases) => Task.WhenAll(leases.Select(ClaimAsync));
 
-    private async Task<bool> ClaimAsync(HandedOverLease lease)
+    private async Task<HandOverClaim> ClaimAsync(HandedOverLease lease)
     {
         if (!LockKey.TryParse(lease.Key, out var key, out _)
             || table.Find(key) is not { Activation.IsStandby: false } actor)
         {
-            return false;
+            return HandOverClaim.None;
         }
 
         if (lease.ConfirmedHolder is { } holder)
@@ -90,11 +90,13 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
                 .ConfigureAwait(false);
             if (reply.Outcome != RenewOutcome.Renewed && reply.Reason != EndReason.Released)
             {
-                return false;
+                return HandOverClaim.None;
             }
         }
 
-        return actor.Restores(new(lease.Token));
+        return !actor.Restores(new(lease.Token)) ? HandOverClaim.None
+            : actor.Read(static machine => machine.KnowsLeaseOnlyFromStore) ? HandOverClaim.FromStore
+            : HandOverClaim.Complete;
     }
 
     private async Task OfferAsync(SiloAddress silo, HandOver[] due)
@@ -103,17 +105,23 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
         {
             var leases = Array.ConvertAll(batch, static one => one.Message);
             var settledLosses = table.Coordinator!.SettledLosses;
-            var claimed = await (silo.Equals(peers.Self) ? ClaimAsync(leases) : peers.ClaimAsync(silo, leases))
+            var claims = await (silo.Equals(peers.Self) ? ClaimAsync(leases) : peers.ClaimAsync(silo, leases))
                 .ConfigureAwait(false);
-            await Task.WhenAll(batch.Where((_, at) => claimed[at]).Select(one => OnClaimedAsync(one, settledLosses)))
+            await Task.WhenAll(batch.Select((one, at) => OnClaimAsync(one, claims[at], settledLosses)))
                 .ConfigureAwait(false);
         }
     }
 
-    private Task OnClaimedAsync(HandOver one, int settledLosses)
+    private Task OnClaimAsync(HandOver one, HandOverClaim claim, int settledLosses)
     {
-        // A grain that has missed the migration state knows only the holders that it has found in the store.
-        if (one.Message.ConfirmedHolder is not null || one.Lease is { IsReentered: true } or { Lease.IsOfGroup: true })
+        if (claim == HandOverClaim.None)
+        {
+            return Task.CompletedTask;
+        }
+
+        // A grain that has missed the migration state may have read a replica that lacks a holder.
+        var mayLackHolders = claim == HandOverClaim.FromStore && (one.Lease.IsReentered || one.Lease.Lease.IsOfGroup);
+        if (mayLackHolders || one.Message.ConfirmedHolder is not null)
         {
             return DismissUnlessDataWasLostAsync(one.Former, settledLosses);
         }

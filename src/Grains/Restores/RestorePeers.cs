@@ -45,7 +45,7 @@ internal sealed class RestorePeers(IClusterMembershipService membership, PeerSil
         }
     }
 
-    public async Task<bool[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases) =>
+    public async Task<HandOverClaim[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases) =>
         await ServiceOn(silo).ClaimAsync(leases).ConfigureAwait(false);
 
     private ISiloRestoreGrain ServiceOn(SiloAddress silo) => references.ServiceOn<ISiloRestoreGrain>(silo);

@@ -102,8 +102,8 @@ internal abstract class SiloStandbyGrain(
     public async Task<LeaseReport?> ReportIfRestoredAsync(string serverId) =>
         Restores is { } restores ? await restores.ReportIfRestoredAsync(serverId) : new(peers.Self);
 
-    public async Task<bool[]> ClaimAsync(HandedOverLease[] leases) =>
-        Restores is { } restores ? await restores.HandOvers.ClaimAsync(leases) : new bool[leases.Length];
+    public async Task<HandOverClaim[]> ClaimAsync(HandedOverLease[] leases) =>
+        Restores is { } restores ? await restores.HandOvers.ClaimAsync(leases) : new HandOverClaim[leases.Length];
 
     public Task<SiloAddress[]> LocateAsync(string[] keys) => new KeyLocator(silo, peers, actors).LocateAsync(keys);
 

@@ -1,7 +1,7 @@
 namespace LockActors.Engine.Tests;
 
-/// <summary>An activation that has taken a lease over may have read it from a replica that lacks a holder. Its removal
-/// must wait for the grace period, in which the former owner restores that holder.</summary>
+/// <summary>An activation without migration state may have read a lease from a replica that lacks a holder. Its
+/// removal must wait for the grace period, in which the former owner restores that holder.</summary>
 public sealed class TakenOverRemovalTests : GrainAndStandby
 {
     [Theory]
@@ -25,6 +25,19 @@ public sealed class TakenOverRemovalTests : GrainAndStandby
         var lease = Hold(Grain, InScope(1) with { Mode = mode });
 
         Assert.False(RemovalAt(Grain, lease).MustExist);
+    }
+
+    /// <summary>The silo that stops would wait for the removal, and then count as crashed.</summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public void Removal_OfALeaseWhoseStateHasMigrated_DoesNotWaitForTheGracePeriod(LockMode mode)
+    {
+        var lease = Hold(Grain, InScope(1) with { Mode = mode });
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+
+        Assert.False(RemovalAt(next, lease).MustExist);
     }
 
     private StoreEffect RemovalAt(Rig activation, LeaseId lease)

@@ -26,8 +26,8 @@ internal sealed class FakeRestorePeers : IRestorePeers
 
     public Func<SiloAddress, LeaseReport?> ReportOf { get; set; } = static silo => new(silo);
 
-    public Func<HandedOverLease[], Task<bool[]>> OnClaim { get; set; } =
-        static leases => Task.FromResult(new bool[leases.Length]);
+    public Func<HandedOverLease[], Task<HandOverClaim[]>> OnClaim { get; set; } =
+        static leases => Task.FromResult(new HandOverClaim[leases.Length]);
 
     public ConcurrentQueue<(SiloAddress To, LeaseReport Report)> Sent { get; } = new();
 
@@ -47,7 +47,7 @@ internal sealed class FakeRestorePeers : IRestorePeers
     public Task<LeaseReport?> ReportIfRestoredAsync(Peer silo, string serverId) =>
         AnswerAsync(silo.Address, () => Task.FromResult(ReportOf(silo.Address)));
 
-    public Task<bool[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases) =>
+    public Task<HandOverClaim[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases) =>
         AnswerAsync(silo, () => OnClaim(leases));
 
     private Task<T> AnswerAsync<T>(SiloAddress silo, Func<Task<T>> answer) =>

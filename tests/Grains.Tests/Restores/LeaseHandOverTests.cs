@@ -1,5 +1,6 @@
 using LockActors.Actors;
 using LockActors.Actors.Monitoring;
+using LockActors.Contracts;
 using LockActors.Engine;
 using LockActors.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -100,7 +101,7 @@ public sealed class LeaseHandOverTests : IDisposable
     [InlineData(LockMode.Semaphore)]
     public async Task Claim_OfALeaseWithSeveralHoldsWhileTheStoreMayHaveLostData_DoesNotCount(LockMode mode)
     {
-        var grant = await HandOverWithTwoHoldsAsync(mode);
+        var (grant, _) = await HandOverWithTwoHoldsAsync(mode);
         await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
         _detector.AnswersProbes = false;
 
@@ -109,6 +110,21 @@ public sealed class LeaseHandOverTests : IDisposable
 
         _detector.AnswersProbes = true;
         await CheckAsync();
+        Assert.True(_former.FormerOwners.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public async Task Claim_WithMigrationState_CountsAlthoughTheStoreMayHaveLostData(LockMode mode)
+    {
+        var (grant, left) = await HandOverWithTwoHoldsAsync(mode);
+        GrainOfNext().TakeOver(left);
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        _detector.AnswersProbes = false;
+
+        await CheckAsync();
+
         Assert.True(_former.FormerOwners.IsEmpty);
     }
 
@@ -295,7 +311,7 @@ public sealed class LeaseHandOverTests : IDisposable
         _peers.OnClaim = leases =>
         {
             Interlocked.Increment(ref offers);
-            return Task.FromResult(new bool[leases.Length]);
+            return Task.FromResult(new HandOverClaim[leases.Length]);
         };
         await HandOverAsync();
 
@@ -356,15 +372,13 @@ public sealed class LeaseHandOverTests : IDisposable
         return (reply.Grant!, actor, (await _former.HandOverAsync(actor, default).Soon())!);
     }
 
-    /// <returns>The first grant.</returns>
-    private async Task<LockGrant> HandOverWithTwoHoldsAsync(LockMode mode)
+    private async Task<(LockGrant First, LeftKey Left)> HandOverWithTwoHoldsAsync(LockMode mode)
     {
         var actor = _former.Get(Key, Host(isStandby: false));
         var request = PausingCluster.Request(mode) with { ReentrancyScope = Some.Scope("a") };
         var first = await actor.AcquireAsync(request).Soon();
         Assert.True((await actor.AcquireAsync(request with { Id = RequestId.New() }).Soon()).IsGranted);
-        await _former.HandOverAsync(actor, default).Soon();
-        return first.Grant!;
+        return (first.Grant!, (await _former.HandOverAsync(actor, default).Soon())!);
     }
 
     private async Task<(LeaseId OfGrain, LeaseId OfStandby)> RestoreWithoutHolderOfStandbyAsync(LockMode mode)

@@ -109,7 +109,7 @@ public sealed class RestoreDeadlineTests : IDisposable
         _peers.OnClaim = leases =>
         {
             offers++;
-            return Task.FromResult(new bool[leases.Length]);
+            return Task.FromResult(new HandOverClaim[leases.Length]);
         };
         Start();
         var actor = _table.Get(Some.Key);

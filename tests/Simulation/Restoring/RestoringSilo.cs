@@ -79,7 +79,7 @@ internal sealed class RestoringSilo : IRestorePeers
     public Task<LeaseReport?> ReportIfRestoredAsync(Peer silo, string serverId) =>
         CallAsync(silo.Address, other => other.ReportIfRestoredAsync(serverId));
 
-    public Task<bool[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases) =>
+    public Task<HandOverClaim[]> ClaimAsync(SiloAddress silo, HandedOverLease[] leases) =>
         CallAsync(silo, other => other.HandOvers.ClaimAsync(leases));
 
     public override string ToString() => $"{Node}";
