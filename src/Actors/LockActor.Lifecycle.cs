@@ -124,6 +124,13 @@ public sealed partial class LockActor
                 Run_NeedsTurn(
                     static (machine, request, now) => machine.Acquire(default, request, LeaseId.New(), now), request);
             }
+
+            if (left.Lease is not null && _table.Coordinator is { } coordinator
+                && coordinator.IsRestoringSince(coordinator.SettledLosses))
+            {
+                // This actor has missed the report of a data loss, and the former owner may not have restored yet.
+                Reclaim();
+            }
         }
 
         if (AwaitsMigratedLease)

@@ -180,6 +180,31 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(expected, (await TryAsync(mode)).Outcome);
     }
 
+    /// <summary>The silo has restored its own leases before the state arrives. The former owner has yet to do so, and
+    /// a write of another activation has put the lease into a later epoch, which lacks the second hold.</summary>
+    [Fact]
+    public async Task MigratedHold_ThatArrivesAfterAFailoverHasLostIt_KeepsOthersOut()
+    {
+        var first = new LockRequest { Id = RequestId.New(), ReentrancyScope = _scope };
+        var lease = (await Actor.AcquireAsync(first).Soon()).Grant!.LeaseId;
+        var replica = _store[Key].Copy();
+        await TryAsync(LockMode.Exclusive);
+        var left = await _table.LeaveAsync(Actor, default).Soon();
+        _store.GoBackTo(Key, replica);
+        using var other = NewTableOfSameService();
+        var third = first with { Id = RequestId.New() };
+        Assert.True((await other.Get(Key).AcquireAsync(third).Soon()).IsGranted);
+        _coordinator.IsExtending = true;
+
+        Actor.TakeOver(left!);
+        await Actor.ReleaseAsync(lease, first.Id).Soon();
+        await Actor.ReleaseAsync(lease, third.Id).Soon();
+
+        _coordinator.IsExtending = false;
+        var rival = await Actor.AcquireAsync(new() { Id = RequestId.New(), Wait = TimeSpan.Zero }).Soon();
+        Assert.Equal(LockOutcome.Busy, rival.Outcome);
+    }
+
     [Theory]
     [InlineData(LockMode.Exclusive, LockMode.Exclusive, 0)]
     [InlineData(LockMode.Shared, LockMode.Exclusive, 0)]

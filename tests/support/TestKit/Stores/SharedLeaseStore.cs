@@ -30,6 +30,9 @@ public sealed class SharedLeaseStore(TimeProvider time) : ILeaseStore
     /// <summary>Loses all that it knows of a key, without reporting it.</summary>
     public void Forget(LockKey key) => _keys.TryRemove(key, out _);
 
+    /// <summary>Reverts a key to an earlier copy, as a failover to a lagging replica does.</summary>
+    public void GoBackTo(LockKey key, SimLeaseStore earlier) => _keys[key] = earlier;
+
     /// <inheritdoc/>
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) => Apply(key, effect);
 
