@@ -14,11 +14,13 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
     public static readonly TimeSpan Ttl = TimeSpan.FromMinutes(5);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("lockactors-holders-");
-    private readonly RowStorage _rows = new();
     private readonly List<ActorTable> _tables = [];
     private int _crashed;
 
     public List<RedisServer> Masters { get; } = [];
+
+    /// <summary>The storage behind <see cref="StoreKind.GrainStorage"/>.</summary>
+    public RowStorage Rows { get; } = new();
 
     /// <summary>The table of the latest activation.</summary>
     public ActorTable LastTable => _tables[^1];
@@ -89,7 +91,7 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
     {
         StoreKind.File => new FileLeaseStore(Path.Combine(_folder.FullName, "locks.db"), TimeProvider.System, Ttl),
         StoreKind.GrainStorage =>
-            new GrainStorageLeaseStore(_rows, "test", new(), new SimClock(), NullLogger.Instance, static () => false),
+            new GrainStorageLeaseStore(Rows, "test", new(), new SimClock(), NullLogger.Instance, static () => false),
         _ => RedisLeaseStores.Create(ReplaceableLockSilo.OptionsFor(Masters)),
     };
 }

@@ -95,7 +95,7 @@ public sealed class ResumedSiloTests
         var resumed = Resume(actors);
         var clock = (SimClock)actors.LastTable.Time;
         var standby = Resume(actors);
-        await GrantToWaiterAtBothAsync(resumed, standby, mode);
+        await GrantToWaiterAtBothAsync(actors, resumed, standby, mode);
 
         // The store keeps real time, so the holder must be loaded before this clock moves.
         await resumed.DescribeAsync();
@@ -110,7 +110,7 @@ public sealed class ResumedSiloTests
     {
         await using var actors = await StartAsync(store);
         var (resumed, standby) = (Resume(actors), Resume(actors));
-        var request = await GrantToWaiterAtBothAsync(resumed, standby, mode);
+        var request = await GrantToWaiterAtBothAsync(actors, resumed, standby, mode);
 
         var grant = (await standby.AcquireAsync(request)).Grant;
 
@@ -198,7 +198,8 @@ public sealed class ResumedSiloTests
     }
 
     /// <summary>The standby answers the request as queued, and only then loads its provisional grant.</summary>
-    private static async Task<LockRequest> GrantToWaiterAtBothAsync(LockActor resumed, LockActor standby, LockMode mode)
+    private static async Task<LockRequest> GrantToWaiterAtBothAsync(
+        ActorsOnOneStore actors, LockActor resumed, LockActor standby, LockMode mode)
     {
         var writer = await TakeAsync(resumed, Request(LockMode.Exclusive));
         var request = Request(mode) with { Wait = Ttl, NeedsConfirm = true };
@@ -207,7 +208,15 @@ public sealed class ResumedSiloTests
         await granting;
 
         request = request with { Hold = TimeSpan.Zero, WaitedFor = TimeSpan.FromSeconds(1), Caller = new() };
-        Assert.Equal(LockOutcome.Queued, (await standby.AcquireAsync(request)).Outcome);
+
+        // Grain storage is read before the first write, and the call stays open for 100 ms of that load.
+        var load = new TaskCompletionSource();
+        actors.Rows.BeforeRead = () => load.Task;
+        var call = standby.AcquireAsync(request).AsTask();
+        ((SimClock)actors.LastTable.Time).Advance(0.1);
+        Assert.Equal(LockOutcome.Queued, (await call.WaitAsync(Patience)).Outcome);
+        load.SetResult();
+
         await standby.DescribeAsync();
         await standby.DescribeAsync();
         return request;

@@ -274,7 +274,7 @@ internal sealed class RestartMonitor : IDisposable
     }
 
     /// <summary>A silo extends the grace period at its first contact with a Redis that may be new. That alone is no
-    /// sign of a data loss, so it concerns only those who have something to restore.</summary>
+    /// sign of a data loss, so it concerns only the listeners that have data to restore.</summary>
     private void OnFoundInGracePeriod(GracePeriod grace, RestartProbeResult report)
     {
         if (grace is { Loss.IsFirstContact: true, RegularLeft.Ticks: 0 } && report.ExtendedFor <= TimeSpan.Zero)
