@@ -11,4 +11,9 @@ internal sealed record HandedOverLease([property: Id(0)] string Key, [property: 
     /// Null if the grain's own state is enough, as after a migration.</summary>
     [Id(2)]
     public Guid? ConfirmedHolder { get; init; }
+
+    /// <summary>Whether the lease is shared or re-entered, so that a replica may have it without one of its holders.
+    /// </summary>
+    [Id(3)]
+    public bool HasSeveralHolders { get; init; }
 }

@@ -10,6 +10,10 @@ internal enum LeaseEvent : byte
     /// <summary>The journal of a recovered lease lists all of its holders.</summary>
     AllHoldersLoaded,
 
+    /// <summary>The migration state is that of an activation which knew the holders without asking the store.
+    /// </summary>
+    AllHoldersMigrated,
+
     /// <summary>The previous owner has handed the lease over, in a migration or at a standby's return.</summary>
     HandedOver,
 

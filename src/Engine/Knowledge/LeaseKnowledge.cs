@@ -13,10 +13,15 @@ internal readonly record struct LeaseKnowledge(LeaseState State)
     /// <summary>Whether all holders of an adopted shared lease were loaded from its journal.</summary>
     public bool HasLoadedHolders { get; private init; }
 
+    /// <summary>Whether a migration has brought the holders, so that none can be missing because a replica lacked it.
+    /// </summary>
+    public bool HasMigratedHolders { get; private init; }
+
     public LeaseKnowledge After(LeaseEvent change) => (change, State) switch
     {
         (LeaseEvent.KeyRead, LeaseState.Unloaded) => new(LeaseState.Free),
         (LeaseEvent.AllHoldersLoaded, _) => this with { HasLoadedHolders = true },
+        (LeaseEvent.AllHoldersMigrated, _) => this with { HasMigratedHolders = true },
         (LeaseEvent.HandedOver, LeaseState.Recovered) => this with { State = LeaseState.Inherited },
         (LeaseEvent.Extended, LeaseState.Recovered or LeaseState.Inherited) =>
             this with { State = LeaseState.Claimed, MayBeLost = false, IsClosed = false },

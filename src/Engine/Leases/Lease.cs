@@ -131,8 +131,7 @@ internal struct Lease
     public readonly bool IsGrantedHere => State is LeaseState.Granted or LeaseState.Private;
 
     /// <summary>Whether only the store has told of its holders, and no activation that has served them.</summary>
-    public readonly bool IsKnownOnlyFromStore =>
-        !IsGrantedHere && (MigratedUntil is null || State == LeaseState.Recovered);
+    public readonly bool IsKnownOnlyFromStore => !IsGrantedHere && !Knowledge.HasMigratedHolders;
 
     /// <summary>Whether this machine has granted all holders of a shared lease, or has loaded them.</summary>
     public readonly bool KnowsAllHolders => IsGrantedHere || Knowledge.HasLoadedHolders;

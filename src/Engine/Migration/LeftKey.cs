@@ -18,6 +18,10 @@ public sealed record LeftKey
     /// restores and releases it. Default: false.</summary>
     public bool IsRecovered { get; init; }
 
+    /// <summary>Whether the holders of <see cref="Lease"/> were read from the store, which may have lost some in a
+    /// failover. Default: false.</summary>
+    public bool MayLackHolders { get; init; }
+
     /// <summary>The requests that hold the exclusive lease. Default: empty, which means that they are not all
     /// known.</summary>
     public IReadOnlyList<RequestId> Holds { get; init => field = value ?? []; } = [];

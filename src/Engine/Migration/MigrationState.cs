@@ -11,6 +11,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     {
         Lease = lease.Describe(now),
         IsRecovered = lease.State == LeaseState.Recovered,
+        MayLackHolders = lease.IsKnownOnlyFromStore,
         Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
         DoneHolds = holders.Only?.DoneRequests,
         ConfirmWithin = holders.Only is { Grant.IsProvisional: true } silent ? silent.Deadline - now : null,
@@ -129,6 +130,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         if (!Left.IsRecovered)
         {
             lease.On(LeaseEvent.HandedOver);
+        }
+
+        if (!Left.MayLackHolders)
+        {
+            lease.On(LeaseEvent.AllHoldersMigrated);
         }
 
         lease.GrantedAt = At - Left.HeldFor;

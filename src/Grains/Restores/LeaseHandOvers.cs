@@ -33,6 +33,7 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
         var message = new HandedOverLease(former.Key.Value, lease.Token.Value)
         {
             ConfirmedHolder = holder.IsNone ? null : holder.ToBits(),
+            HasSeveralHolders = lease.IsReentered || lease.Lease.IsOfGroup,
         };
         _open[former] = new(former, lease, message) { DueAt = time.Monotonic() + FirstPause };
     }
@@ -94,9 +95,20 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
             }
         }
 
-        return !actor.Restores(new(lease.Token)) ? HandOverClaim.None
-            : actor.Read(static machine => machine.KnowsLeaseOnlyFromStore) ? HandOverClaim.FromStore
-            : HandOverClaim.Complete;
+        var token = new FencingToken(lease.Token);
+        if (!actor.Restores(token))
+        {
+            return HandOverClaim.None;
+        }
+
+        if (!lease.HasSeveralHolders || !actor.Read(static machine => machine.KnowsLeaseOnlyFromStore))
+        {
+            return HandOverClaim.Complete;
+        }
+
+        // The grain may have read a replica that lacked a holder, which the former owner has restored since.
+        var hasRead = await actor.ReadStoreAsync(new()).ConfigureAwait(false);
+        return hasRead && actor.Restores(token) ? HandOverClaim.FromStore : HandOverClaim.None;
     }
 
     private async Task OfferAsync(SiloAddress silo, HandOver[] due)
@@ -119,9 +131,7 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
             return Task.CompletedTask;
         }
 
-        // A grain that has missed the migration state may have read a replica that lacks a holder.
-        var mayLackHolders = claim == HandOverClaim.FromStore && (one.Lease.IsReentered || one.Lease.Lease.IsOfGroup);
-        if (mayLackHolders || one.Message.ConfirmedHolder is not null)
+        if (claim == HandOverClaim.FromStore || one.Message.ConfirmedHolder is not null)
         {
             return DismissUnlessDataWasLostAsync(one.Former, settledLosses);
         }

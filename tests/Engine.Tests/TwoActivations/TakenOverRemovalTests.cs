@@ -40,6 +40,28 @@ public sealed class TakenOverRemovalTests : GrainAndStandby
         Assert.False(RemovalAt(next, lease).MustExist);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive, true)]
+    [InlineData(LockMode.Exclusive, false)]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Shared, false)]
+    public void Removal_OfALeaseThatMigratedFromAGrainWithoutState_WaitsForTheGracePeriod(LockMode mode, bool isClaimed)
+    {
+        var lease = Hold(Grain, InScope(1) with { Mode = mode });
+        var withoutState = Key.Start();
+        withoutState.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);
+        if (isClaimed)
+        {
+            Renew(withoutState, lease);
+        }
+
+        var next = Key.Start();
+        next.Machine.TakeOver(withoutState.Leave(), next.Moment);
+        Renew(next, lease);
+
+        Assert.True(RemovalAt(next, lease).MustExist);
+    }
+
     private StoreEffect RemovalAt(Rig activation, LeaseId lease)
     {
         activation.Release(lease, Request(1).Id);

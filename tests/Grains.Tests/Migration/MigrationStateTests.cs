@@ -63,6 +63,10 @@ public class MigrationStateTests
         Assert.True(Read(LeftKeyJson.ToBytes(Full with { IsRecovered = true })).IsRecovered);
 
     [Fact]
+    public void Lease_ThatMayLackHolders_ComesBackAsSuch() =>
+        Assert.True(Read(LeftKeyJson.ToBytes(Full with { MayLackHolders = true })).MayLackHolders);
+
+    [Fact]
     public void Readers_ComeBackAsTheyWere()
     {
         var reader = new LeftReader

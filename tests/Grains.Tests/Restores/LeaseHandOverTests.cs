@@ -92,7 +92,6 @@ public sealed class LeaseHandOverTests : IDisposable
         Assert.True(_former.FormerOwners.IsEmpty);
     }
 
-    /// <summary>An earlier semaphore that was restored from outdated memory raises the fencing counter too.</summary>
     /// <summary>Without migration state, the grain knows only the holders that the store had when it was read.
     /// </summary>
     [Theory]
@@ -126,6 +125,54 @@ public sealed class LeaseHandOverTests : IDisposable
         await CheckAsync();
 
         Assert.True(_former.FormerOwners.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    public async Task Claim_WithTheStateOfAGrainThatMissedItsOwn_DoesNotCountWhileTheStoreMayHaveLostData(LockMode mode)
+    {
+        var (grant, _) = await HandOverWithTwoHoldsAsync(mode);
+        var between = StartSilo(new FakeRestorePeers());
+        var withoutState = between.Get(Key, Host(isStandby: false));
+        await withoutState.RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        GrainOfNext().TakeOver((await between.HandOverAsync(withoutState, default).Soon())!);
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        _detector.AnswersProbes = false;
+
+        await CheckAsync();
+
+        Assert.False(_former.FormerOwners.IsEmpty);
+    }
+
+    /// <summary>The grain has claimed the lease on a replica, and the former owner has restored the second hold after
+    /// that. The grain is then the only restorer.</summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Hold_ThatOnlyTheFormerOwnerHasRestored_SurvivesASecondDataLoss(LockMode mode)
+    {
+        var former = _former.Get(Key, Host(isStandby: false));
+        var first = PausingCluster.Request(mode) with { ReentrancyScope = Some.Scope("a") };
+        var grant = (await former.AcquireAsync(first).Soon()).Grant!;
+        var replica = _store[Key].Copy();
+        Assert.True((await former.AcquireAsync(first with { Id = RequestId.New() }).Soon()).IsGranted);
+        await _former.HandOverAsync(former, default).Soon();
+        _store.GoBackTo(Key, replica);
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        former.Reclaim();
+        await Poll.UntilAsync(() => !former.MayHaveLostLease, "the former owner's restore", Patience);
+        await CheckAsync();
+        Assert.True(_former.FormerOwners.IsEmpty);
+
+        _store.Forget(Key);
+        GrainOfNext().Reclaim();
+        await Poll.UntilAsync(() => !GrainOfNext().MayHaveLostLease, "the grain's restore", Patience);
+        await GrainOfNext().ReleaseAsync(grant.LeaseId, first.Id).Soon();
+
+        var rival = await GrainOfNext().AcquireAsync(new() { Id = RequestId.New(), Wait = TimeSpan.Zero }).Soon();
+        Assert.Equal(LockOutcome.Busy, rival.Outcome);
     }
 
     [Fact]
