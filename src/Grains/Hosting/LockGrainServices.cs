@@ -117,12 +117,13 @@ internal sealed class LockGrainServices : IDisposable
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
     /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. At a silo that is
-    /// alone, it matters only for an HTTP try-acquire after a pause, whose caller may have failed to cancel it.
-    /// </summary>
-    public CallArrival? ArrivalOf(AcquireCall call) =>
-        SharesKeys || (call is { ProxyAskedAt: not 0, Wait.Ticks: 0 } && IsResuming())
-            ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
-            : null;
+    /// alone, it matters only for a late try-acquire. Its caller may have left, and unlike a timeout, the refusal of an
+    /// earlier copy is not remembered.</summary>
+    public CallArrival? ArrivalOf(AcquireCall call)
+    {
+        var arrival = new CallArrival(Time.UnixMicroseconds(), FollowsPause: IsResuming());
+        return SharesKeys || (call.Wait == TimeSpan.Zero && arrival.IsOverdue(call)) ? arrival : null;
+    }
 
     /// <summary>Whether this silo is still a member of the cluster. False if it has resumed after it was declared dead,
     /// and is about to exit.</summary>
