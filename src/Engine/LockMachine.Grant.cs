@@ -95,55 +95,65 @@ public sealed partial class LockMachine
         SkipFirstLoad();
         _staleLeases.Clear(effect.Old);
         OnRemoved(effect.Old);
-        ForgetWritesThatTheStoreRefuses();
+        _abandoned.OnGranted();
         _tokens.RaiseTo(effect.Fence.Value);
         _pause.OnGranted();
         Turn?.OnGranted(Now);
         winner.MayBeStored = winner.CancelledWhileGranting;
-        if (!winner.CancelledWhileGranting)
+        if (winner.CancelledWhileGranting)
         {
-            _lease = new(effect, isPrivate: winner.Request.IsInProcess, _store.Since, Now);
-            if (winner.MayCache && NextWaiter is null && !_caching!.Yields(Now))
-            {
-                _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: IsDurable);
-            }
-
-            var permits = reply.PermitsOf(asked);
-            _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, reply.TokensOf(asked));
-            _holders.Permits.CheckedLimit = asked.Limit;
-            var holder = Admit(winner, _store.Since);
-            OnLeaseWritten(effect);
-            if (holder.Grant.IsProvisional && (winner.IsListedAsUnconfirmed || winner.ConfirmsItsHold(_limits, Now)))
-            {
-                Scope?.AwaitConfirmation(winner.Id, ConfirmDeadlineFor(winner.Delay));
-                if (!winner.Request.AlwaysConfirms)
-                {
-                    // During the write, the request has moved to a server that does not confirm for it, so the next
-                    // renewal must correct the journal.
-                    Scope?.Confirm(winner.Id);
-                }
-            }
-
-            var validity = Earlier(effect.Ttl, winner.FirstValidity);
-            holder.RecordedUntil = _store.Since + validity;
-            if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != asked.Token)
-            {
-                // The journal must have the token that the holder is told. Redis and the lease file correct it by
-                // themselves, but an application's own store need not.
-                ExtendValidity(winner, holder);
-                CompleteBatch(asked, reply);
-                return;
-            }
-
-            SetWrittenValidity(holder, effect.Ttl, validity);
-
-            // The answer must know of the scope's provisional holds, which a confirmation of the lease would confirm.
-            AdmitSameScope();
-            AnswerHeld(winner, holder);
-            CompleteBatch(asked, reply);
+            Discard(winner);
+            return;
         }
 
+        var holder = BeginLease(winner, effect, reply.PermitsOf(asked), reply.TokensOf(asked));
+        var validity = Earlier(effect.Ttl, winner.FirstValidity);
+        holder.RecordedUntil = _store.Since + validity;
+        if (RecordsHolders && _holders.Mode == LockMode.Semaphore && holder.Token != asked.Token)
+        {
+            // The journal must have the token that the holder is told. Redis and the lease file correct it by
+            // themselves, but an application's own store need not.
+            ExtendValidity(winner, holder);
+            CompleteBatch(asked, reply);
+            return;
+        }
+
+        SetWrittenValidity(holder, effect.Ttl, validity);
+
+        // The answer must know of the scope's provisional holds, which a confirmation of the lease would confirm.
+        AdmitSameScope();
+        AnswerHeld(winner, holder);
+        CompleteBatch(asked, reply);
         Discard(winner);
+    }
+
+    /// <summary>Creates the lease that the store has accepted, and its first holder.</summary>
+    /// <param name="permits">The permits that the store has reserved.</param>
+    /// <param name="tokens">The fencing tokens that it has reserved for them.</param>
+    private Holder BeginLease(Waiter winner, in StoreEffect written, int permits, int tokens)
+    {
+        _lease = new(written, isPrivate: winner.Request.IsInProcess, _store.Since, Now);
+        if (winner.MayCache && NextWaiter is null && !_caching!.Yields(Now))
+        {
+            _caching.Begin(winner.Request.Keeper ?? winner.Caller, Now, hasThirdPartyClients: IsDurable);
+        }
+
+        _holders.Begin(winner.Request.Mode, SharesReaders ? permits : null, tokens);
+        _holders.Permits.CheckedLimit = written.Limit;
+        var holder = Admit(winner, _store.Since);
+        OnLeaseWritten(written);
+        if (holder.Grant.IsProvisional && (winner.IsListedAsUnconfirmed || winner.ConfirmsItsHold(_limits, Now)))
+        {
+            Scope?.AwaitConfirmation(winner.Id, ConfirmDeadlineFor(winner.Delay));
+            if (!winner.Request.AlwaysConfirms)
+            {
+                // During the write, the request has moved to a server that does not confirm for it, so the next
+                // renewal must correct the journal.
+                Scope?.Confirm(winner.Id);
+            }
+        }
+
+        return holder;
     }
 
     private void OnLeaseWritten(in StoreEffect grant)
@@ -249,7 +259,7 @@ public sealed partial class LockMachine
     /// same request. Once a load has shown that a third party holds the key, further try-acquires need none.</summary>
     private bool MayHaveMetOwnWrite(in StoreEffect refused, in StoreRefusal refusal) =>
         ConsultsStore && !_limits.IsOverlong(refusal.HeldFor)
-        && (_abandoned is not null
+        && (_abandoned.MayBeStored
             || (!refused.Lease.IsOfGroup && _pause.Outside is null
                 && MustAskStore(Assertion.RefusedRequestHoldsNothing)));
 

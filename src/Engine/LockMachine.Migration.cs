@@ -121,56 +121,86 @@ public sealed partial class LockMachine
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
         _queue.OrderUntil = migration?.Left.Waiting.Count > 0 ? LongAgo : Now + _limits.LivenessWindow;
-        lease = ConsultsStore && migration?.IsNewerThan(lease, fence, Now) == true ? null : lease;
-        var mayBeLost = ConsultsStore && migration?.NeedsRestoring(lease, fence) == true;
-        var hasEnded = ConsultsStore && migration?.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter) == true;
-        lease ??= hasEnded ? null : migration?.LeaseToRestore(Now);
-        if (lease?.Left > TimeSpan.Zero && !TryMarkStale(lease) && !_tokens.IsSuperseded(lease))
+        if (migration is { Left.Lease: { } exported })
         {
-            Adopt(lease, fence, askedAt);
-            migration?.KeepTokenOfReaders(ref _lease);
+            InheritMigrated(migration, exported, lease, fence, askedAt);
         }
-
-        if (migration?.Left.Lease is { } held && _lease.IsStoredAs(held.Lease))
+        else
         {
-            migration.Complete(ref _lease, ref _holders, withHolds: Scope is null);
-            if (Scope is not null && migration.Left.Holds.Count > 0)
-            {
-                // The holds were loaded a moment ago, so one of them is left.
-                var remembered = (migration.Left.Holds, Epoch.Of(held), mayBeLost);
-                Scope.Load(lease!, _holders.Only!, remembered, Ended, ConfirmDeadline);
-            }
-
-            migration.MarkDoneHolds(_holders.Only);
-            NoteExpiredInMigration(migration.ReaderRequests, default);
-            if (mayBeLost)
-            {
-                RestoreLease();
-            }
-            else if (Recorder is not null && !_lease.KnowsAllHolders)
-            {
-                _renewals.RewriteLease();
-            }
-
-            if (migration.Left.Keeper is { } cacheOwner)
-            {
-                (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, IsDurable);
-            }
-        }
-        else if (migration?.Left.Lease is { } ended)
-        {
-            var requests = migration.Left.Holds.DefaultIfEmpty(ended.Request).Union(migration.ReaderRequests);
-
-            // An upgrade that has failed or was undone has the id of its reader, which still holds the read lock.
-            var isReader = _holders.AreSeveral && ended.Lease.IsIn(_lease.Id);
-            NoteExpiredInMigration(requests, isReader ? default : ended.Lease);
-            if (ConsultsStore && migration.MayBeRestoredAs(_lease.Id, fence, Now))
-            {
-                ExpectHoldersOfLostLease(migration.LeaseUntil!.Value);
-            }
+            AdoptUnlessEnded(lease, fence, askedAt);
         }
 
         ApplyEarlyHolderCalls();
+    }
+
+    /// <summary>Combines the first load with the lease that the previous activation has exported.</summary>
+    private void InheritMigrated(
+        MigrationState migration, RestoredLease exported, RestoredLease? stored, FencingToken fence, TimeSpan askedAt)
+    {
+        var mayBeLost = false;
+        var hasEnded = false;
+        if (ConsultsStore)
+        {
+            stored = migration.IsNewerThan(stored, fence, Now) ? null : stored;
+            mayBeLost = migration.NeedsRestoring(stored, fence);
+            hasEnded = migration.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter);
+        }
+
+        var lease = stored ?? (hasEnded ? null : migration.LeaseToRestore(Now));
+        AdoptUnlessEnded(lease, fence, askedAt);
+        migration.KeepTokenOfReaders(ref _lease);
+        if (_lease.IsStoredAs(exported.Lease))
+        {
+            ContinueMigratedLease(migration, lease!, mayBeLost);
+            return;
+        }
+
+        // An upgrade that has failed or was undone has the id of its reader, which still holds the read lock.
+        var isReader = _holders.AreSeveral && exported.Lease.IsIn(_lease.Id);
+        var requests = migration.Left.Holds.DefaultIfEmpty(exported.Request).Union(migration.ReaderRequests);
+        NoteExpiredInMigration(requests, isReader ? default : exported.Lease);
+        if (ConsultsStore && migration.MayBeRestoredAs(_lease.Id, fence, Now))
+        {
+            ExpectHoldersOfLostLease(migration.LeaseUntil!.Value);
+        }
+    }
+
+    private void AdoptUnlessEnded(RestoredLease? lease, FencingToken fence, TimeSpan askedAt)
+    {
+        if (lease?.Left > TimeSpan.Zero && !TryMarkStale(lease) && !_tokens.IsSuperseded(lease))
+        {
+            Adopt(lease, fence, askedAt);
+        }
+    }
+
+    /// <summary>Adds what the previous activation knew to its lease, which has just been adopted.</summary>
+    /// <param name="mayBeLost">Whether the lease must be restored.</param>
+    private void ContinueMigratedLease(MigrationState migration, RestoredLease adopted, bool mayBeLost)
+    {
+        var left = migration.Left;
+        migration.Complete(ref _lease, ref _holders, withHolds: Scope is null);
+        if (left.Holds.Count > 0)
+        {
+            // The holds were loaded a moment ago, so one of them is left.
+            var remembered = (left.Holds, Epoch.Of(left.Lease!), mayBeLost);
+            Scope?.Load(adopted, _holders.Only!, remembered, Ended, ConfirmDeadline);
+        }
+
+        migration.MarkDoneHolds(_holders.Only);
+        NoteExpiredInMigration(migration.ReaderRequests, default);
+        if (mayBeLost)
+        {
+            RestoreLease();
+        }
+        else if (Recorder is not null && !_lease.KnowsAllHolders)
+        {
+            _renewals.RewriteLease();
+        }
+
+        if (left.Keeper is { } cacheOwner)
+        {
+            (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, IsDurable);
+        }
     }
 
     /// <summary>Records as expired the requests that held the lock before a migration, and are not among the loaded
@@ -193,7 +223,7 @@ public sealed partial class LockMachine
     private void Adopt(RestoredLease lease, FencingToken fence, TimeSpan askedAt)
     {
         _presumedExpiries = null;
-        _abandoned?.Forget(lease.Lease);
+        _abandoned.Forget(lease.Lease);
 
         // It may be the lease that was revoked here, under a new id.
         _deferred.FailRevokes(_decision);

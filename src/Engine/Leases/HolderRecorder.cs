@@ -132,7 +132,7 @@ internal sealed class HolderRecorder
     /// <returns>The holders that have ended for good here, although that journal may list them.</returns>
     public HashSet<LeaseId> OnLoaded(long version)
     {
-        var ended = _ended.Where(static each => IsFinal(each.Reason)).Select(static each => each.Lease).ToHashSet();
+        var ended = _ended.Where(static each => each.Reason.IsFinal()).Select(static each => each.Lease).ToHashSet();
         StoredVersion = version;
         _version = Math.Max(_version, version);
         _ended.Clear();
@@ -152,10 +152,6 @@ internal sealed class HolderRecorder
 
         return version > StoredVersion || (lease.IsUnclaimed && found.Lease != lease.Former);
     }
-
-    /// <summary>Whether a holder that has ended here cannot have been renewed at another activation.</summary>
-    public static bool IsFinal(EndReason reason) =>
-        reason is EndReason.Released or EndReason.Cancelled or EndReason.Revoked;
 
     /// <summary>Creates the journal of a new lease, whose only holder is the waiter.</summary>
     public HolderJournal Begin(Waiter first, in StoreEffect placing, TimeSpan now)

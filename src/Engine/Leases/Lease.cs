@@ -115,6 +115,9 @@ internal struct Lease
 
     public readonly bool IsHeld => !Id.IsNone;
 
+    /// <summary>When it has expired in the store, even if a failed extension has taken effect.</summary>
+    public readonly TimeSpan LatestExpiry => Later(Deadline, MayLastUntil);
+
     /// <summary>Whether another activation wrote it last, and this one has not extended it since. A confirmation must
     /// then be written to the store, because another activation may still count the grant as unconfirmed.</summary>
     public readonly bool IsUnclaimed => State is LeaseState.Recovered or LeaseState.Inherited;

@@ -24,7 +24,7 @@ internal static class HolderRecovery
         {
             var reason = outcomes?.ReasonOf(record.Lease) ?? default;
             var isGrantedAgain = reason == EndReason.Revoked && outcomes!.Precede(found);
-            if (!isGrantedAgain && (endedHere.Contains(record.Lease) || HolderRecorder.IsFinal(reason)))
+            if (!isGrantedAgain && (endedHere.Contains(record.Lease) || reason.IsFinal()))
             {
                 recorder.OnEnded(record.Lease, EndReason.Released);
             }

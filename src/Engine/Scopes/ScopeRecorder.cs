@@ -92,7 +92,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
         _provisional.Remove(each => each == request);
         RequireWrite(HasJournal);
         _hasWithdrawn |= reason == EndReason.Expired;
-        if (HasJournal && HolderRecorder.IsFinal(reason) && !HasEnded(request))
+        if (HasJournal && reason.IsFinal() && !HasEnded(request))
         {
             _ended.Add(request);
         }

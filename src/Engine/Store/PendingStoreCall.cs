@@ -23,7 +23,7 @@ internal struct PendingStoreCall()
     public TimeSpan Since { get; private set; }
 
     /// <summary>Whether the last call was a load. Loads and changes alternate if both are waiting.</summary>
-    public bool HasJustLoaded { get; private set; }
+    public readonly bool HasJustLoaded => _effect.Verb == StoreVerb.Load;
 
     public readonly bool IsBusy => Purpose != StoreCallPurpose.None;
 
@@ -55,7 +55,6 @@ internal struct PendingStoreCall()
         Purpose = purpose;
         Since = now;
         MayBeUndone = false;
-        HasJustLoaded = purpose == StoreCallPurpose.Load;
     }
 
     public StoreCallPurpose End(out StoreEffect effect)

@@ -11,19 +11,19 @@ public sealed class RetryDeadlineTests
     [Fact]
     public void Removal_OfEachAbandonedWrite_IsRepeatedThreeTimesAndTriedForLongerEachTime()
     {
-        var writes = new AbandonedWrites();
+        var writes = new AbandonedWrites(StoreMode.Silo, sharesReaders: false);
         for (var round = 1; round <= 2; round++)
         {
             var failedAt = TimeSpan.FromHours(round);
             var until = failedAt + TimeSpan.FromSeconds(30);
             var stale = default(StaleLeases);
-            writes.Add(new(Some.Lease(round), until, Guarded: false), failedAt);
+            writes.Watch(new(Some.Lease(round), until, Guarded: false), held: default, failedAt);
 
             foreach (var (due, longer) in new[] { (1, 2), (3, 4), (7, 8) })
             {
-                writes.RepeatDue(ref stale, static _ => false, failedAt + TimeSpan.FromSeconds(due) - Tick);
+                writes.RepeatDue(ref stale, held: default, granting: null, failedAt + TimeSpan.FromSeconds(due) - Tick);
                 Assert.Equal(0, stale.Count);
-                writes.RepeatDue(ref stale, static _ => false, failedAt + TimeSpan.FromSeconds(due));
+                writes.RepeatDue(ref stale, held: default, granting: null, failedAt + TimeSpan.FromSeconds(due));
 
                 stale.RemoveExpired(until + TimeSpan.FromSeconds(longer) - Tick, mayBeExtended: false);
                 Assert.True(stale.Contains(Some.Lease(round)));
@@ -31,7 +31,7 @@ public sealed class RetryDeadlineTests
                 Assert.Equal(0, stale.Count);
             }
 
-            writes.RepeatDue(ref stale, static _ => false, failedAt + TimeSpan.FromMinutes(30));
+            writes.RepeatDue(ref stale, held: default, granting: null, failedAt + TimeSpan.FromMinutes(30));
             Assert.Equal(0, stale.Count);
         }
     }
