@@ -6,9 +6,9 @@ internal enum HandOverClaim : byte
     /// <summary>No grain of this silo restores the lease.</summary>
     None = 0,
 
-    /// <summary>A grain restores the lease, and knows all of its holders.</summary>
+    /// <summary>A grain restores the lease, with all of its holders and all of its time.</summary>
     Complete = 1,
 
-    /// <summary>A grain restores the lease, but knows only the holders that it has just read from the store.</summary>
+    /// <summary>A grain restores the lease, but only as it has just read it from the store.</summary>
     FromStore = 2,
 }

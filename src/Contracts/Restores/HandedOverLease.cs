@@ -16,4 +16,8 @@ internal sealed record HandedOverLease([property: Id(0)] string Key, [property: 
     /// </summary>
     [Id(3)]
     public bool HasSeveralHolders { get; init; }
+
+    /// <summary>How much longer its holder may rely on it. A replica may have it with less time.</summary>
+    [Id(4)]
+    public TimeSpan ValidFor { get; init; }
 }

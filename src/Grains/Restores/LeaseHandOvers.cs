@@ -35,7 +35,7 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
             ConfirmedHolder = holder.IsNone ? null : holder.ToBits(),
             HasSeveralHolders = lease.IsReentered || lease.Lease.IsOfGroup,
         };
-        _open[former] = new(former, lease, message) { DueAt = time.Monotonic() + FirstPause };
+        _open[former] = new(former, lease, message, At: time.Monotonic());
     }
 
     /// <summary>Stops restoring a lease that seems to be claimed or to have ended, unless the store may have lost data
@@ -101,21 +101,30 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
             return HandOverClaim.None;
         }
 
-        if (!lease.HasSeveralHolders || !actor.Read(static machine => machine.KnowsLeaseOnlyFromStore))
+        if (!MayLackChanges(actor, lease))
         {
             return HandOverClaim.Complete;
         }
 
-        // The grain may have read a replica that lacked a holder, which the former owner has restored since.
+        // The grain may have read a replica that lacked a change, which the former owner has restored since.
         var hasRead = await actor.ReadStoreAsync(new()).ConfigureAwait(false);
         return hasRead && actor.Restores(token) ? HandOverClaim.FromStore : HandOverClaim.None;
+    }
+
+    /// <summary>Whether a grain may lack a holder or a renewal of a lease, because it knows it only from the store.
+    /// </summary>
+    private bool MayLackChanges(LockActor grain, HandedOverLease lease)
+    {
+        var validUntil = table.Time.Monotonic() + lease.ValidFor;
+        return grain.Read(machine => machine.KnowsLeaseOnlyFromStore
+            && (lease.HasSeveralHolders || !machine.Restores(new(lease.Token), validUntil)));
     }
 
     private async Task OfferAsync(SiloAddress silo, HandOver[] due)
     {
         foreach (var batch in due.Where(IsOpen).Chunk(LeasesInOneCall))
         {
-            var leases = Array.ConvertAll(batch, static one => one.Message);
+            var leases = Array.ConvertAll(batch, one => one.MessageAt(time.Monotonic()));
             var settledLosses = table.Coordinator!.SettledLosses;
             var claims = await (silo.Equals(peers.Self) ? ClaimAsync(leases) : peers.ClaimAsync(silo, leases))
                 .ConfigureAwait(false);
@@ -164,10 +173,12 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
     /// <summary>Lists the hand-overs of the actors that have finished leaving.</summary>
     private HandOver[] Open() => [.. table.FormerOwners.All().Select(_open.GetValueOrDefault).OfType<HandOver>()];
 
-    private sealed record HandOver(LockActor Former, RestoredLease Lease, HandedOverLease Message)
+    private sealed record HandOver(LockActor Former, RestoredLease Lease, HandedOverLease Message, TimeSpan At)
     {
-        public TimeSpan DueAt { get; set; }
+        public TimeSpan DueAt { get; set; } = At + FirstPause;
 
         public TimeSpan Pause { get; set; } = FirstPause;
+
+        public HandedOverLease MessageAt(TimeSpan now) => Message with { ValidFor = At + Lease.Left - now };
     }
 }

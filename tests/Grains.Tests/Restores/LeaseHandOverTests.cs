@@ -161,18 +161,59 @@ public sealed class LeaseHandOverTests : IDisposable
         await _former.HandOverAsync(former, default).Soon();
         _store.GoBackTo(Key, replica);
         await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
-        former.Reclaim();
-        await Poll.UntilAsync(() => !former.MayHaveLostLease, "the former owner's restore", Patience);
+        await RestoreAsync(former);
         await CheckAsync();
         Assert.True(_former.FormerOwners.IsEmpty);
 
         _store.Forget(Key);
-        GrainOfNext().Reclaim();
-        await Poll.UntilAsync(() => !GrainOfNext().MayHaveLostLease, "the grain's restore", Patience);
+        await RestoreAsync(GrainOfNext());
         await GrainOfNext().ReleaseAsync(grant.LeaseId, first.Id).Soon();
 
         var rival = await GrainOfNext().AcquireAsync(new() { Id = RequestId.New(), Wait = TimeSpan.Zero }).Soon();
         Assert.Equal(LockOutcome.Busy, rival.Outcome);
+    }
+
+    /// <summary>The replica lacks a long renewal. The holder still relies on it, because no renewal shortens a lease.
+    /// </summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Validity_ThatOnlyTheFormerOwnerKnows_SurvivesAClaimWithAShorterTtl(bool losesDataAgain)
+    {
+        var former = _former.Get(Key, Host(isStandby: false));
+        var grant = (await former.AcquireAsync(PausingCluster.Request()).Soon()).Grant!;
+        var replica = _store[Key].Copy();
+        await former.RenewAsync(grant.LeaseId, LongTtl).Soon();
+        await _former.HandOverAsync(former, default).Soon();
+        _store.GoBackTo(Key, replica);
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        _detector.AnswersProbes = false;
+        await CheckAsync();
+
+        _detector.AnswersProbes = true;
+        await RestoreAsync(former);
+        await CheckAsync();
+        Assert.True(_former.FormerOwners.IsEmpty);
+        if (losesDataAgain)
+        {
+            _store.Forget(Key);
+            await RestoreAsync(GrainOfNext());
+        }
+
+        Assert.True(_store[Key].Load(_clock.Now).Lease!.Left >= LongTtl);
+    }
+
+    [Fact]
+    public async Task Claim_ThatOutlastsTheFormerOwnersLease_NeedsNoFurtherLoad()
+    {
+        var (grant, _, _) = await HandOverAsync();
+        _clock.Pause(TimeSpan.FromSeconds(1));
+        await GrainOfNext().RenewAsync(grant.LeaseId, grant.Ttl).Soon();
+        var loads = _store.Loads;
+
+        await CheckAsync();
+
+        Assert.Equal((true, loads), (_former.FormerOwners.IsEmpty, _store.Loads));
     }
 
     [Fact]
@@ -401,6 +442,12 @@ public sealed class LeaseHandOverTests : IDisposable
 
     private static async Task<TimeSpan> LongLeasesOfAsync(ActorTable silo) =>
         (await CoordinatorOf(silo).ReportIfRestoredAsync("run"))!.LongLeasesFor;
+
+    private static Task RestoreAsync(LockActor actor)
+    {
+        actor.Reclaim();
+        return Poll.UntilAsync(() => !actor.MayHaveLostLease, "the restore", Patience);
+    }
 
     private static RestoreCoordinator CoordinatorOf(ActorTable silo) => (RestoreCoordinator)silo.Coordinator!;
 
