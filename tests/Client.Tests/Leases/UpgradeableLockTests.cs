@@ -93,6 +93,31 @@ public sealed class UpgradeableLockTests : IDisposable
         await Assert.ThrowsAsync<LockLostException>(() => raises.TryUpgradeAsync(TimeSpan.Zero).AsTask().Soon());
     }
 
+    /// <summary>False would say that the read lock is still held.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Upgrade_ThatIsGrantedAfterTheHandleHasEnded_ReportsTheLoss(bool isReleased)
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        var answer = new TaskCompletionSource<AcquireReply>();
+        _service.OnAcquire = (_, _) => new(answer.Task);
+        var upgrading = raises.TryUpgradeAsync(TimeSpan.Zero).AsTask();
+        if (isReleased)
+        {
+            await raises.ReleaseAsync();
+        }
+        else
+        {
+            _clock.Pause(TimeSpan.FromMinutes(1));
+            Assert.False(raises.IsHeld);
+        }
+
+        answer.SetResult(_service.Granted(_service.Acquires[^1]));
+
+        await Assert.ThrowsAsync<LockLostException>(() => upgrading.Soon());
+    }
+
     [Fact]
     public async Task Upgrade_ThatIsGranted_RenewsTheLease()
     {

@@ -32,7 +32,9 @@ internal sealed partial class HeldLease
             switch (reply.Outcome)
             {
                 case LockOutcome.Granted:
-                    return Raise(reply.Grant!);
+                    Raise(reply.Grant!);
+                    ThrowIfOver(tenure);
+                    return true;
                 case LockOutcome.Unavailable:
                     throw new LockUnavailableException(Key, reply.Cause?.TrimEnd('.'));
                 case LockOutcome.Rejected when isSure || reply.Violation!.Field != "raises":
@@ -80,7 +82,7 @@ internal sealed partial class HeldLease
             flow,
             cancellationToken);
 
-    private bool Raise(LockGrant grant)
+    private void Raise(LockGrant grant)
     {
         lock (_gate)
         {
@@ -89,7 +91,6 @@ internal sealed partial class HeldLease
             _schedule.MarkRenewed(
                 new RenewReply(RenewOutcome.Renewed, grant.ValidFor, grant.CountedFrom), Now(), _runtime.Timer.Count);
             ScheduleNext_NeedsLock();
-            return _state == State.Held;
         }
     }
 }
