@@ -25,6 +25,10 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
 
     public TimeSpan Now => simulator.Now;
 
+    /// <summary>Whether it reserves permits and their tokens. It has one lease, so no other service competes for them.
+    /// </summary>
+    public bool CountsPermits { get; init; }
+
     public bool IsDown { get; set; }
 
     public int Losses { get; private set; }
@@ -51,7 +55,9 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
     public StoreReply Apply(Node process, LockKey key, in StoreEffect effect, bool reclaims = false)
     {
         var before = this[key].Copy();
-        var reply = reclaims ? this[key].ExtendInGracePeriod(effect, Now) : this[key].Apply(effect, Now);
+        var reply = CountsPermits && effect is { Lease.IsOfSemaphore: true, Permits: > 0 }
+            ? Reserve(this[key], effect, reclaims)
+            : Write(this[key], effect, reclaims);
         var isCheck = effect is { Verb: StoreVerb.Extend, Ttl.Ticks: 0 };
         if (reply.Outcome == StoreOutcome.Done && !isCheck)
         {
@@ -132,6 +138,19 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
         {
             ExtendedFor = new(Math.Clamp((_extendedUntil - now).Ticks, 0, GracePeriodExtender.Step.Ticks)),
         };
+    }
+
+    private StoreReply Write(SimLeaseStore stored, in StoreEffect effect, bool reclaims) =>
+        reclaims ? stored.ExtendInGracePeriod(effect, Now) : stored.Apply(effect, Now);
+
+    /// <summary>Writes a semaphore's lease with the permits of its whole batch, or in a grace period with those that
+    /// are in use. It records the batch only with the tokens that the write has proposed.</summary>
+    private StoreReply Reserve(SimLeaseStore stored, in StoreEffect effect, bool reclaims)
+    {
+        var recordsBatch = effect.Batch?.Journal is not null && !reclaims && stored.Fence <= effect.Fence.Value;
+        var reply = Write(stored, recordsBatch ? effect with { Journal = effect.Batch!.Journal } : effect, reclaims);
+        var permits = reclaims ? effect.PermitsInUse : effect.Batch?.Quotas.Last() ?? effect.Permits;
+        return reply.Outcome == StoreOutcome.Done ? reply with { Permits = permits, Fence = new(stored.Fence) } : reply;
     }
 
     private string Describe(LockKey key) => this[key].Load(Now).Lease is { } lease

@@ -45,7 +45,7 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
 
     private static double ProbabilityOf(Switch part, double faults) => part switch
     {
-        Switch.SecondSilo or Switch.ThirdSilo => 0.7,
+        Switch.SecondSilo or Switch.ThirdSilo or Switch.SingleRedis => 0.7,
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo => 0.15,
         Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 0.5,
         Switch.SiloPauses => 2.4 * faults,

@@ -101,4 +101,10 @@ internal enum Switch
     ClockErrors,
     CoincidingFaults,
     FaultsAfterRecovery,
+
+    // A seed draws the switches in this order, so later ones stand last.
+
+    /// <summary>The Redis counts permits and lets lock services share a lock, as a single Redis does. Otherwise it
+    /// leaves that to the silos, as a Redlock quorum does.</summary>
+    SingleRedis,
 }

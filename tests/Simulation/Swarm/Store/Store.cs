@@ -14,7 +14,10 @@ internal sealed class Store
     public Store(World world)
     {
         _world = world;
-        Redis = new(world.Simulator, world.Trail, world.Formatter);
+        Redis = new(world.Simulator, world.Trail, world.Formatter)
+        {
+            CountsPermits = world.Settings.Has(Switch.SingleRedis) && !world.Settings.Has(Switch.OwnStore),
+        };
 
         // The random bits of a lease id can look like the address of a cached lease.
         Redis.Wanted += (address, key) => _connections.ElementAtOrDefault(address)?.Recall(key);

@@ -39,6 +39,8 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 
     public bool RecordsHolders => _redis is not null;
 
+    public bool SharesReaders => _world.Store.Redis.CountsPermits;
+
     public bool PlacesUnseen => !_world.Settings.Has(Switch.LoadBeforeWrite);
 
     public ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect) =>
