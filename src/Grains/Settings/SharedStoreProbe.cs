@@ -17,6 +17,10 @@ internal sealed class SharedStoreProbe(
     ILoggerFactory logs,
     [FromKeyedServices(TimeProviderNames.Grains)] TimeProvider time) : IDisposable
 {
+    /// <summary>The pauses between writes that the store does not take. They stay short, because no standby serves
+    /// before the comparison, and the first writes to a new Redis fail in its grace period.</summary>
+    private static readonly RetryBackoff WriteBackoff = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(1));
+
     /// <summary>A store takes one call for a key at a time.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -45,19 +49,15 @@ internal sealed class SharedStoreProbe(
     }
 
     /// <param name="find">Has the other silo look for a lease.</param>
-    /// <returns>Null if too few masters answered to tell.</returns>
+    /// <returns>Null if too few masters answered to tell, or if the store forbids the test lease.</returns>
     public async Task<bool?> IsSharedAsync(
         Func<LockKey, LeaseId, Task<LeaseSighting?>> find, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            var lease = NewLease();
-            var placed = await Store.PlaceAsync(_key, lease).ConfigureAwait(false);
-            if (placed.Outcome != StoreOutcome.Done)
+            if (await PlaceAsync(cancellationToken).ConfigureAwait(false) is not { } lease)
             {
-                _fence = placed.Refusal.Fence;
-                LogOnceIfForbidden(placed.Cause);
                 return null;
             }
 
@@ -78,6 +78,32 @@ internal sealed class SharedStoreProbe(
 
     public void Dispose() => _turn.Dispose();
 
+    /// <summary>Writes a test lease until the store takes it. The probes of other silos wait for their turn meanwhile,
+    /// so the number of silos does not multiply the writes.</summary>
+    /// <returns>Null if the store forbids it.</returns>
+    private async Task<StoreEffect?> PlaceAsync(CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            var lease = NewLease();
+            var placed = await Store.PlaceAsync(_key, lease).ConfigureAwait(false);
+            if (placed.Outcome == StoreOutcome.Done)
+            {
+                return lease;
+            }
+
+            _fence = placed.Refusal.Fence;
+            if (placed.Cause?.Contains("NOPERM", StringComparison.Ordinal) == true)
+            {
+                LogForbiddenOnce(placed.Cause);
+                return null;
+            }
+
+            await Task.Delay(WriteBackoff.Pause(attempt, left: TimeSpan.MaxValue)!.Value, time, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
     private async Task<bool?> CompareAsync(LeaseId lease, Func<LockKey, LeaseId, Task<LeaseSighting?>> find)
     {
         // Only a master that has the lease before and afterwards must have shown it to the other silo.
@@ -95,9 +121,9 @@ internal sealed class SharedStoreProbe(
     }
 
     /// <summary>Probing continues afterwards, because an operator may extend the user's permissions.</summary>
-    private void LogOnceIfForbidden(string? cause)
+    private void LogForbiddenOnce(string cause)
     {
-        if (!_hasLoggedForbidden && cause?.Contains("NOPERM", StringComparison.Ordinal) == true)
+        if (!_hasLoggedForbidden)
         {
             _hasLoggedForbidden = true;
             var keys = $"{Store.Find<IHasKeyPrefix>()?.KeyPrefix ?? "<KeyPrefix>"}{LockKey.HealthProbe}*";

@@ -72,6 +72,44 @@ public sealed class SiloComparisonTimerTests : IDisposable
         }
     }
 
+    /// <summary>A new Redis begins with a grace period, and no standby serves before the comparison.</summary>
+    [Fact]
+    public void TestLease_ThatTheStoreDoesNotTake_IsWrittenAgainWithinASecondHoweverManySilosWait()
+    {
+        var writes = new ConcurrentQueue<TimeSpan>();
+        FailWrites(writes, "the store is in its grace period");
+        _ = CompareAsync(new(_clock, () => ClusterWideSettings.Of(_options)));
+        _ = CompareAsync(new(_clock, () => ClusterWideSettings.Of(_options)));
+
+        _clock.Advance(30);
+
+        DeadlineAssert.BacksOff([.. writes], [500, .. Enumerable.Repeat(1_000.0, 25)]);
+    }
+
+    [Fact]
+    public void TestLease_ThatTheStoreForbids_IsWrittenWithABackoffUpToAMinute()
+    {
+        var writes = new ConcurrentQueue<TimeSpan>();
+        FailWrites(writes, "NOPERM No permissions to access a key");
+        _ = CompareAsync(new(_clock, () => ClusterWideSettings.Of(_options)));
+
+        _clock.Advance(200);
+
+        DeadlineAssert.BacksOff([.. writes], 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000);
+    }
+
+    private void FailWrites(ConcurrentQueue<TimeSpan> writes, string cause) =>
+        _options.Store = Interposed.BeforeAny<ILeaseStore>(new SharedLeaseStore(_clock), (method, _) =>
+        {
+            if (method != nameof(ILeaseStore.PlaceAsync))
+            {
+                return null;
+            }
+
+            writes.Enqueue(_clock.Now);
+            return new ValueTask<StoreReply>(StoreReply.Unanswered(cause));
+        });
+
     private Task CompareAsync(OtherSilo other)
     {
         var grains = Substitute.For<IGrainFactory>();

@@ -22,8 +22,9 @@ public sealed class SharedStoreProbeTests
         silo.SiloAddress.Returns(SiloAddress.FromParsableString("127.0.0.1:1@1"));
         var options = Options.Create(new LockGrainOptions { Store = new FailingOnce(store, failing) });
         using var probe = new SharedStoreProbe(options, silo, NullLoggerFactory.Instance, _clock);
-        await probe.IsSharedAsync(FindAsync, default);
+        var first = probe.IsSharedAsync(FindAsync, default);
         _clock.Advance(1);
+        await first.Soon();
 
         Assert.True(await probe.IsSharedAsync(FindAsync, default));
 
