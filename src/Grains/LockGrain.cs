@@ -85,13 +85,20 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
     /// other silo can take the key, the actor stays in this process for the next activation.</summary>
     public async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
+        var isStopping = reason.ReasonCode == DeactivationReasonCode.ShuttingDown;
+        if (!isStopping && Find() is not null)
+        {
+            // Orleans would hold every call of the key until a migration to a silent silo has timed out. It does not
+            // wait for the grains of a silo that shuts down.
+            await Silo.CheckMigrationTargetsAsync(cancellationToken);
+        }
+
         // The actor of a free key has been evicted already.
         if (Find() is not { } actor)
         {
             return;
         }
 
-        var isStopping = reason.ReasonCode == DeactivationReasonCode.ShuttingDown;
         var others = Silo.MigrationTargets();
         others = others.Count == 0 && isStopping ? Silo.OtherSilos() : others;
         if (others.Count == 0 && !(isStopping && Silo.Table.Store.IsDurable))

@@ -16,6 +16,9 @@ namespace LockActors.Grains;
 /// <summary>The services that all lock grains of a silo share.</summary>
 internal sealed class LockGrainServices : IDisposable
 {
+    /// <summary>How long a migration waits for the check of its targets. A silent silo is found sooner.</summary>
+    private static readonly TimeSpan TargetCheckTimeout = TimeSpan.FromSeconds(2);
+
     private readonly IClusterMembershipService _membership;
     private readonly IClusterManifestProvider? _manifests;
     private readonly IGrainFactory? _grains;
@@ -157,6 +160,17 @@ internal sealed class LockGrainServices : IDisposable
     /// store would block the key.</summary>
     public IReadOnlyList<SiloAddress> MigrationTargets() =>
         [.. OtherSilos().Except(_peers.Value?.Health.RecentlyFailing ?? [])];
+
+    /// <summary>Brings the <see cref="MigrationTargets"/> up to date. Otherwise a silo is known to be silent only if a
+    /// caller has waited for it. All grains that ask at the same time share one check.</summary>
+    public async Task CheckMigrationTargetsAsync(CancellationToken cancellationToken)
+    {
+        if (OtherSilos().Count > 0 && _peers.Value is { } peers)
+        {
+            await ((Task)peers.Health.CheckAsync()).WaitAsync(TargetCheckTimeout, peers.Time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     public void Dispose() => Table.Dispose();
 }

@@ -13,17 +13,19 @@ internal static class SiloServices
     /// <param name="time">The clocks.</param>
     /// <param name="store">Where leases are kept. Default: in memory.</param>
     /// <param name="services">The optional services of the silo. Default: none.</param>
+    /// <param name="peers">The other silos. Default: one if <paramref name="hasPeer"/> is set.</param>
     public static LockGrainServices Create(
         IGrainRuntime runtime,
         TimeProvider time,
         ILeaseStore? store = null,
         IServiceProvider? services = null,
-        bool hasPeer = false)
+        bool hasPeer = false,
+        ClusterMember[]? peers = null)
     {
         var options = new LockGrainOptions { Limits = LockLimits.Default with { MaxTtl = TimeSpan.FromDays(1) } };
         options.Store = store ?? options.Store;
         var membership = Substitute.For<IClusterMembershipService>();
-        ClusterMember[] peers = hasPeer ? [new(SiloAddress.Zero, SiloStatus.Active, "peer")] : [];
+        peers ??= hasPeer ? [new(SiloAddress.Zero, SiloStatus.Active, "peer")] : [];
         membership.CurrentSnapshot.Returns(
             new ClusterMembershipSnapshot(peers.ToImmutableDictionary(static peer => peer.SiloAddress), new(1)));
         var silo = Substitute.For<ILocalSiloDetails>();
