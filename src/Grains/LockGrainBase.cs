@@ -202,9 +202,9 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
     }
 
     /// <summary>Whether the wait of a request may be over before its caller can poll again: because its calls are slow,
-    /// or because a silent silo has used up that time.</summary>
+    /// or because a silent silo or its earlier calls have used up that time.</summary>
     private static bool MayBeLastPoll(AcquireCall call, LockRequest request) => request.RoundTrip > TimeSpan.Zero
-        || (call is { ResentAfter.Ticks: > 0, Wait.Ticks: > 0 }
+        || (call is { Wait.Ticks: > 0 } and ({ ResentAfter.Ticks: > 0 } or { WaitedFor.Ticks: > 0 })
             && call.Wait - call.WaitedFor <= call.ResentAfter + LockRequest.OverdueAfter);
 
     /// <summary>Whether a call must be refused, because another silo may be granting the same locks. Holders can still

@@ -34,6 +34,25 @@ public sealed class ResentAcquireTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await acquiring.Soon()).Outcome);
     }
 
+    /// <summary>The caller retries it after failed calls. It would take the answer "queued" for a lock that is held.
+    /// </summary>
+    [Fact]
+    public async Task Retry_WhoseWaitIsNearlyOver_GetsAFreeLock()
+    {
+        _rig.InTransit = call =>
+        {
+            _rig.Clock.Advance(0.7 * Failover);
+            return call with { WaitedFor = 0.7 * Failover };
+        };
+        var request = new LockRequest { Id = RequestId.New(), Wait = Failover, Hold = TimeSpan.Zero };
+
+        var acquiring = _rig.Service.AcquireAsync(TwoActivationsRig.Key, request);
+        _rig.Clock.Advance(0.2 * Failover);
+        _load.SetResult();
+
+        Assert.Equal(LockOutcome.Granted, (await acquiring.Soon()).Outcome);
+    }
+
     /// <summary>An open call would delay the other calls that the router has to repeat.</summary>
     [Fact]
     public async Task Acquire_ThatHasTimeToPoll_IsAnsweredBeforeTheLoad()
