@@ -148,7 +148,8 @@ public sealed partial class LockMachine
     internal Waiter? FirstWaiter => _queue.FirstThatWaits;
 
     /// <summary>Whether the store has yet to learn that a lease or a holder has ended.</summary>
-    private bool HasUnwrittenEnd => _lease.IsHeld ? HasUnwrittenHolders : _staleLeases.Count > 0;
+    private bool HasUnwrittenEnd =>
+        _lease.IsHeld ? HasUnwrittenHolders : _staleLeases.Count > 0 || _loader.Refused == StoreCallPurpose.Remove;
 
     private bool IsLeaseCached => _caching?.IsCached == true;
 
