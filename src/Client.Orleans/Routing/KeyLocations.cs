@@ -11,13 +11,21 @@ internal sealed class KeyLocations(Func<string[], Task<SiloAddress[]>> locate, T
     private static readonly TimeSpan BatchWindow = TimeSpan.FromMilliseconds(2);
 
     private readonly Lock _gate = new();
-    private readonly ConcurrentDictionary<LockKey, Task<SiloAddress>> _known = new();
+    private readonly ConcurrentDictionary<LockKey, Lookup> _known = new();
     private (List<string> Keys, Task<SiloAddress[]> Silos)? _collecting;
 
     /// <summary>Clears the cache, which becomes outdated as actors are created and evicted.</summary>
     public void Forget() => _known.Clear();
 
-    public Task<SiloAddress> OfAsync(LockKey key) => _known.GetOrAdd(key, key => AskAsync(key).Observed());
+    /// <summary>Gets the silo of a key. An overdue lookup is not shared, because its message may be lost, and then
+    /// neither a new call nor a retry of the key could leave this process.</summary>
+    public Task<SiloAddress> OfAsync(LockKey key)
+    {
+        var now = time.Monotonic();
+        return _known.TryGetValue(key, out var known) && (known.Silo.IsCompleted || now < known.OverdueAt)
+            ? known.Silo
+            : (_known[key] = new(AskAsync(key).Observed(), now + LockRequest.OverdueAfter)).Silo;
+    }
 
     public Task<SiloAddress[]> OfAsync(string[] keys) => EmptyCallContext.Run(locate, keys).Observed();
 
@@ -51,4 +59,6 @@ internal sealed class KeyLocations(Func<string[], Task<SiloAddress[]>> locate, T
 
         return await OfAsync([.. keys]).ConfigureAwait(false);
     }
+
+    private sealed record Lookup(Task<SiloAddress> Silo, TimeSpan OverdueAt);
 }

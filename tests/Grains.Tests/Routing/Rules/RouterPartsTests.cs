@@ -94,6 +94,30 @@ public sealed class RouterPartsTests
         Assert.Equal(1, calls);
     }
 
+    /// <summary>The survey that clears the cache may be unanswered too, for up to 8 s.</summary>
+    [Fact]
+    public async Task Lookup_ThatIsNotAnswered_IsSharedOnlyUntilItIsOverdue()
+    {
+        var calls = 0;
+        var locations = new KeyLocations(
+            keys => ++calls == 1
+                ? new TaskCompletionSource<SiloAddress[]>().Task
+                : Task.FromResult(Array.ConvertAll(keys, SiloOf)),
+            _clock);
+        var lost = locations.OfAsync("1");
+        _clock.Advance(0.399);
+        await Poll.UntilAsync(() => Volatile.Read(ref calls) == 1, "the first call", StandbyRig.Patience);
+        Assert.Same(lost, locations.OfAsync("1"));
+        _clock.Advance(0.001);
+
+        var next = locations.OfAsync("1");
+        _clock.Advance(1);
+
+        Assert.NotSame(lost, next);
+        Assert.Equal(SiloOf("1"), await next.Soon());
+        Assert.Same(next, locations.OfAsync("1"));
+    }
+
     [Fact]
     public void Id_BesideAGrain_IsInItsBucket()
     {
