@@ -44,6 +44,16 @@ public sealed class UndoneUpgradeTests
         Assert.Equal(AnswerKind.Renewed, _key.Ask(grain, rig => rig.Renew(reader.Lease)));
     }
 
+    [Fact]
+    public void Release_WhoseRemovalMeetsTheReadLock_FreesTheLock()
+    {
+        var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals: true);
+
+        Assert.Equal(AnswerKind.Released, _key.Ask(grain, rig => rig.Release(reader.Lease)));
+
+        Assert.True(_key.Store.LeaseAt(_key.Now).IsNone);
+    }
+
     private (Rig Grain, Answer Reader) RecoverUpgradeThatIsThenUndone(bool hasJournals)
     {
         var standby = _key.Start(hasJournals);
