@@ -287,7 +287,19 @@ public sealed partial class LockActor
     /// <param name="cancellationToken">Cancels the wait for the reply.</param>
     public ValueTask<ReleaseReply> ReleaseAsync(
         LeaseId lease, RequestId? hold = null, CancellationToken cancellationToken = default) =>
-        ReleaseAsync(lease, hold, static (in answer, _) => Replies.ToRelease(answer), cancellationToken);
+        ReleaseAsync<ReleaseReply>(
+            lease,
+            hold,
+            hold is null ? static (in answer, _) => Replies.ToRelease(answer) : ReadRepeatableRelease,
+            cancellationToken);
+
+    /// <summary>A silo that was declared dead stops before it can repeat a failed write, so the caller must repeat the
+    /// release at its successor.</summary>
+    private static ReleaseReply ReadRepeatableRelease(in Answer answer, LockActor actor) =>
+        answer.AwaitsStore
+        && actor._table.GrantGuard?.MayGrantAsync() is { IsCompletedSuccessfully: true, Result: false }
+            ? new(ReleaseOutcome.Unavailable)
+            : Replies.ToRelease(answer);
 
     /// <summary>Releases one hold, and replies in the caller's own type, which saves it an async method.</summary>
     internal ValueTask<T> ReleaseAsync<T>(

@@ -77,6 +77,24 @@ public sealed class SiloPauseGuardTests : IDisposable
         Assert.Equal(stored, (await _store.LoadAsync("key")).Lease);
     }
 
+    /// <summary>The release is written together with the re-entry, so the store never gets it from this silo.</summary>
+    [Theory]
+    [InlineData(SiloStatus.Dead, ReleaseOutcome.Unavailable)]
+    [InlineData(SiloStatus.Active, ReleaseOutcome.Released)]
+    public async Task Release_BehindALateReentry_SucceedsOnlyAtAMember(SiloStatus status, ReleaseOutcome expected)
+    {
+        var request = new LockRequest { Id = RequestId.New(), ReentrancyScope = Some.Scope("a"), Ttl = 3 * Pause };
+        var grant = (await Actor.AcquireAsync(request).Soon()).Grant!;
+        _clock.Pause(Pause);
+
+        var late = Actor.AcquireAsync(request with { Id = RequestId.New() }).Soon();
+        var releasing = Actor.ReleaseAsync(grant.LeaseId, request.Id).Soon();
+        ListAs(status);
+
+        await late;
+        Assert.Equal(expected, (await releasing).Outcome);
+    }
+
     [Fact]
     public async Task Ping_OfASiloThatWasDeclaredDeadMeanwhile_CountsAsSilence()
     {
