@@ -15,6 +15,9 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
     private static readonly AcquireResult Superseded =
         new() { Outcome = LockOutcome.Unavailable, Message = MembershipWatch.SupersededCause };
 
+    private static readonly AcquireResult Abandoned =
+        new() { Outcome = LockOutcome.Unavailable, Message = "its caller has disconnected" };
+
     private readonly LockGrainServices _silo;
     private readonly LockKey _key;
     private readonly string? _keyError;
@@ -53,6 +56,12 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             _silo.Table.Outcomes.RecordRejection(_key, call.Ttl, violation);
             Actor.ReportIdle();
             return new(GrainMessageMapper.Reject(violation));
+        }
+
+        if (_silo.IsAbandoned(request))
+        {
+            Actor.ReportIdle();
+            return new(Abandoned);
         }
 
         // The first call, which has no observer, may arrive late. The grant must still be pushed.
@@ -148,6 +157,10 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
         if (isServed)
         {
             _silo.ServedElsewhere.TryAdd(ask);
+        }
+        else if (ask != 0)
+        {
+            _silo.Disconnected.TryAdd(ask);
         }
 
         if (isServed && (last is null || last.Ask == ask))

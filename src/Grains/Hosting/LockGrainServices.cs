@@ -69,6 +69,7 @@ internal sealed class LockGrainServices : IDisposable
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
         {
             GrantGuard = options.Value.Store.IsDurable ? pauses : _watch,
+            IsAbandoned = IsAbandoned,
             IsResuming = hasStandbys && pauses is not null ? () => pauses.IsResuming() && OtherSilos().Count > 0 : null,
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
@@ -92,6 +93,10 @@ internal sealed class LockGrainServices : IDisposable
     /// <summary>The <see cref="AcquireCall.Ask"/> of the latest calls that a standby has served. After a pause, such a
     /// call can arrive later than the call that detaches it.</summary>
     public RecentlyCountedIds<long> ServedElsewhere { get; } = new();
+
+    /// <summary>The <see cref="AcquireCall.Ask"/> of the latest calls whose callers have disconnected. That report can
+    /// arrive before its call, or before the store has answered it.</summary>
+    public RecentlyCountedIds<long> Disconnected { get; } = new();
 
     /// <inheritdoc cref="RenewResult.Silo"/>
     public string? RenewalAddress => field is not null && _membership.CurrentSnapshot.Members.Count > 1 ? field : null;
@@ -127,6 +132,11 @@ internal sealed class LockGrainServices : IDisposable
         var arrival = new CallArrival(Time.UnixMicroseconds(), FollowsPause: IsResuming());
         return SharesKeys || (call.Wait == TimeSpan.Zero && arrival.IsOverdue(call)) ? arrival : null;
     }
+
+    /// <summary>Whether the proxy of a request has reported that its caller has left this call. A proxy gives each call
+    /// of its caller a new <see cref="AcquireCall.Ask"/>, which other callers need not do.</summary>
+    public bool IsAbandoned(LockRequest request) =>
+        request is { IsProxied: true, Caller: AcquireCall call } && Disconnected.Contains(call.Ask);
 
     /// <summary>Whether this silo is still a member of the cluster. False if it has resumed after it was declared dead,
     /// and is about to exit.</summary>

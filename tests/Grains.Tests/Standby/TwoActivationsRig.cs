@@ -22,6 +22,7 @@ internal sealed class TwoActivationsRig : IDisposable
     private readonly List<LockGrainServices> _silos = [];
     private readonly ConcurrentQueue<AcquireCall> _delayed = new();
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _detached = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Activation _grain;
     private readonly int _members;
     private readonly bool _isDurable;
@@ -56,6 +57,15 @@ internal sealed class TwoActivationsRig : IDisposable
 
     /// <summary>Completes once an activation has run a call with an observer.</summary>
     public Task Listening => _listening.Task;
+
+    /// <summary>Completes once an activation has learnt that a caller has disconnected.</summary>
+    public Task Detached => _detached.Task;
+
+    /// <summary>Completes when the latest acquire has been answered, even if the transport has stopped waiting for it.
+    /// </summary>
+    public Task LastAnswer { get; private set; } = Task.CompletedTask;
+
+    public ILockGrain Grain => _grain;
 
     /// <summary>Changes an acquire on its way.</summary>
     public Func<AcquireCall, AcquireCall> InTransit { get; set; } = static call => call;
@@ -106,6 +116,17 @@ internal sealed class TwoActivationsRig : IDisposable
         if (arguments is [AcquireCall { Observer: not null }])
         {
             _listening.TrySetResult();
+        }
+        else if (method.Name == nameof(ILockGrain.DetachAsync))
+        {
+            _detached.TrySetResult();
+        }
+
+        if (answer is ValueTask<AcquireResult> acquiring)
+        {
+            var result = acquiring.AsTask();
+            LastAnswer = result;
+            return new ValueTask<AcquireResult>(result);
         }
 
         return answer;
