@@ -215,10 +215,14 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
     }
 
     /// <summary>Whether the wait of a request may be over before its caller can poll again: because its calls are slow,
-    /// or because a silent silo or its earlier calls have used up that time.</summary>
-    private static bool MayBeLastPoll(AcquireCall call, LockRequest request) => request.RoundTrip > TimeSpan.Zero
-        || (call is { Wait.Ticks: > 0 } and ({ ResentAfter.Ticks: > 0 } or { WaitedFor.Ticks: > 0 })
-            && call.Wait - call.WaitedFor <= call.ResentAfter + LockRequest.OverdueAfter);
+    /// or because a late call, a resent one or earlier ones have used up that time.</summary>
+    private static bool MayBeLastPoll(AcquireCall call, LockRequest request)
+    {
+        var isDelayed = request.IsOverdue || call.ResentAfter > TimeSpan.Zero || call.WaitedFor > TimeSpan.Zero;
+        var isNearlyOver = call.Wait > TimeSpan.Zero
+            && call.Wait - call.WaitedFor <= call.ResentAfter + LockRequest.OverdueAfter;
+        return request.RoundTrip > TimeSpan.Zero || (isDelayed && isNearlyOver);
+    }
 
     /// <summary>Whether a call must be refused, because another silo may be granting the same locks. Holders can still
     /// release, and waiters leave.</summary>

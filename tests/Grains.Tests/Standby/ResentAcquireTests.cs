@@ -53,6 +53,27 @@ public sealed class ResentAcquireTests : IDisposable
         Assert.Equal(LockOutcome.Granted, (await acquiring.Soon()).Outcome);
     }
 
+    /// <summary>The call is not resent if the grain has answered it, and has reported that its store is failing.
+    /// </summary>
+    [Fact]
+    public async Task LastPoll_OfACallerWhoseClockIsWrong_GetsAFreeLock()
+    {
+        _rig.InTransit = static call =>
+            call with { AskedAt = call.AskedAt - 5_000_000, RoundTrip = TimeSpan.FromMilliseconds(3) };
+        var request = new LockRequest
+        {
+            Id = RequestId.New(),
+            Wait = 2 * Failover,
+            WaitedFor = 1.99 * Failover,
+            Hold = TimeSpan.Zero,
+        };
+
+        var acquiring = _rig.Service.AcquireAsync(TwoActivationsRig.Key, request);
+        _load.SetResult();
+
+        Assert.Equal(LockOutcome.Granted, (await acquiring.Soon()).Outcome);
+    }
+
     /// <summary>An open call would delay the other calls that the router has to repeat.</summary>
     [Fact]
     public async Task Acquire_ThatHasTimeToPoll_IsAnsweredBeforeTheLoad()
