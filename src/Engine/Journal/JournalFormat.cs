@@ -10,7 +10,7 @@ namespace LockActors.Engine;
 /// <code>
 /// H LEASE REQUEST SCOPE TOKEN GRANTED_AT UNTIL TTL IS_DONE NAME     a holder was admitted or has changed
 /// M LEASE                                                           that holder allows mixed limits
-/// E LEASE                                                           a holder has ended
+/// E LEASE                                                           that id is no longer in use
 /// C1 AT TTL LIMIT UNKNOWN_FOR ONLY_READERS LEASE VERSION            the end of a write
 /// </code></remarks>
 internal static class JournalFormat
@@ -95,6 +95,13 @@ internal static class JournalFormat
 
         return holders.Values;
     }
+
+    /// <summary>Reads the ids that the shared lease itself has had, oldest first.</summary>
+    public static IEnumerable<LeaseId> ReadFormerIds(string text) =>
+        from line in text.Split('\n')
+        let id = line is ['E', ' ', .. var digits] && LeaseId.TryParse(digits, out var ended) ? ended : default
+        where id.IsOfGroup
+        select id;
 
     /// <summary>Reads the last record of one holder, without parsing the whole journal.</summary>
     /// <returns>Null if the holder has ended, or is not listed.</returns>

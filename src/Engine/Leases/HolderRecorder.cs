@@ -13,6 +13,12 @@ internal sealed class HolderRecorder
     private const int SpareWrites = 8;
     private const int MaxSpareLines = 256;
 
+    private const int FormerIdsKept = 32;
+
+    /// <summary>The last ids that the lease has had, which every snapshot lists. An activation that had one of them may
+    /// not know that the lease has changed hands, and would remove it if it got that id again.</summary>
+    private readonly List<LeaseId> _formerIds = [];
+
     private readonly HashSet<Holder> _changed = [];
 
     /// <summary>The ended holders that the store has not yet acknowledged. The first <see cref="_endedInJournal"/> of
@@ -122,6 +128,7 @@ internal sealed class HolderRecorder
     public void OnLeaseEnded()
     {
         _journal = null;
+        _formerIds.Clear();
         _changed.Clear();
         _sync = JournalSync.Stored;
         _readerRecording = ReaderRecording.Immediate;
@@ -130,14 +137,31 @@ internal sealed class HolderRecorder
 
     /// <summary>Continues from a journal that was loaded.</summary>
     /// <returns>The holders that have ended for good here, although that journal may list them.</returns>
-    public HashSet<LeaseId> OnLoaded(long version)
+    public HashSet<LeaseId> OnLoaded(StoredJournal? journal)
     {
+        var version = journal?.Commit.Version ?? 0;
+        _formerIds.AddRange(JournalFormat.ReadFormerIds(journal?.Text ?? ""));
         var ended = _ended.Where(static each => each.Reason.IsFinal()).Select(static each => each.Lease).ToHashSet();
         StoredVersion = version;
         _version = Math.Max(_version, version);
         _ended.Clear();
         _endedInJournal = 0;
         return ended;
+    }
+
+    /// <summary>Records the id that a lease is giving up, and makes sure that its new one is no earlier one.</summary>
+    public void OnRenaming(ref Lease lease)
+    {
+        if (!_formerIds.Contains(lease.Former))
+        {
+            _formerIds.Add(lease.Former);
+            _formerIds.RemoveRange(0, Math.Max(0, _formerIds.Count - FormerIdsKept));
+        }
+
+        while (_formerIds.Contains(lease.Id))
+        {
+            lease.Id = lease.Id.Next();
+        }
     }
 
     /// <summary>Whether another activation has written the lease since this one last loaded or wrote it.</summary>
@@ -187,7 +211,9 @@ internal sealed class HolderRecorder
 
         var hasPermits = lease.Id.IsOfSemaphore;
         var records = (_journal is null ? holders.Known : _changed).Select(each => each.ToRecord(hasPermits)).ToArray();
-        var ended = _journal is null ? [] : _ended.Skip(_endedInJournal).Select(static each => each.Lease).ToArray();
+        LeaseId[] ended = _journal is null
+            ? [.. _formerIds]
+            : [.. _ended.Skip(_endedInJournal).Select(static each => each.Lease)];
 
         // The placeholder for unknown holders must not be prolonged if it may stand for an upgradeable reader.
         var lacksOnlyReaders = !hasPermits && holders.KnowsLimitedShares;
@@ -210,7 +236,7 @@ internal sealed class HolderRecorder
     private HolderJournal Append(
         ReadOnlySpan<HolderRecord> holders, ReadOnlySpan<LeaseId> ended, in JournalCommit commit, long formerVersion)
     {
-        _lines = (_journal is null ? 0 : _lines) + holders.Length + ended.Length + 1;
+        _lines = (_journal is null ? 0 : _lines + ended.Length) + holders.Length + 1;
         _journal = new(_journal, JournalFormat.Write(holders, ended, commit), commit) { FormerVersion = formerVersion };
         foreach (var holder in _changed)
         {

@@ -10,7 +10,7 @@ internal static class HolderRecovery
         RestoredLease found, ref Lease lease, ref Holders holders, HolderRecorder? recorder, EndedRequests? outcomes,
         TimeSpan now)
     {
-        var endedHere = recorder?.OnLoaded(found.Journal?.Commit.Version ?? 0) ?? [];
+        var endedHere = recorder?.OnLoaded(found.Journal) ?? [];
         if (recorder is null || found.Journal is not var (text, commit)
             || JournalFormat.ReadHolders(text) is not { } records)
         {

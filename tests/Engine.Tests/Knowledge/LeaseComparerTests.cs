@@ -123,8 +123,8 @@ public sealed class LeaseComparerTests
     public void SharedLease_UnderTheSameId_IsASuccessorIfItsJournalIsLater(long version, bool isSuccessor)
     {
         var recorder = new HolderRecorder();
-        recorder.OnLoaded(version: 5);
         var commit = new JournalCommit { Lease = Group, Version = version };
+        recorder.OnLoaded(StoredJournal.WithoutHolders(commit with { Version = 5 }, Stored.Left));
         var found = Stored with { Lease = Group, Journal = StoredJournal.WithoutHolders(commit, Stored.Left) };
 
         Assert.Equal(isSuccessor, Compare(Granted(Group), found).OfShared(recorder).Kind == EvidenceKind.Successor);
