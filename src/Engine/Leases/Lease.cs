@@ -24,9 +24,8 @@ internal struct Lease
     /// raises it further.</summary>
     public long StoredFence;
 
-    /// <summary>Values of the fencing counter below <see cref="StoredFence"/> that no write of this machine can have
-    /// left, because its failed writes have skipped them. Both ends are excluded.</summary>
-    public (long Above, long Below) SkippedFences;
+    /// <summary>Null unless an extension has failed since the last successful one.</summary>
+    public UncertainFence? UncertainFence;
 
     public TimeSpan Ttl;
     public TimeSpan GrantedAt;
@@ -309,17 +308,13 @@ internal struct Lease
     /// <summary>Records that an extension with an unknown outcome may have raised the fencing counter.</summary>
     public void OnMayBeExtended(in StoreEffect effect)
     {
-        var (above, below) = SkippedFences == default ? (StoredFence, long.MaxValue) : SkippedFences;
-
-        // A write that depends on the epoch can only start from the known counter, so it adds all of its tokens.
-        var lowest = effect.OldEpoch == 0 ? effect.Fence : effect.LastToken;
-        SkippedFences = effect.LastToken.Value > above ? (above, Math.Min(below, lowest.Value)) : SkippedFences;
+        (UncertainFence ??= new(StoredFence)).Add(effect);
         StoredFence = Math.Max(StoredFence, effect.LastToken.Value);
     }
 
     /// <summary>Whether only another instance can have raised the fencing counter to a value.</summary>
     public readonly bool IsRaisedElsewhere(FencingToken fence) =>
-        fence.Value > StoredFence || (fence.Value > SkippedFences.Above && fence.Value < SkippedFences.Below);
+        UncertainFence is { } own ? !own.Includes(fence) : fence.Value > StoredFence;
 
     /// <summary>Applies a successful extension. The deadline never moves back.</summary>
     public void OnExtended(in StoreEffect effect, FencingToken fence, TimeSpan askedAt, TimeSpan now)
@@ -327,7 +322,7 @@ internal struct Lease
         On(LeaseEvent.Extended);
         Former = default;
         IsShortening = false;
-        SkippedFences = default;
+        UncertainFence = null;
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
         Epoch = Epoch.After(effect);
