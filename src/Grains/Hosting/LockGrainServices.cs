@@ -125,13 +125,12 @@ internal sealed class LockGrainServices : IDisposable
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
     /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. At a silo that is
-    /// alone, it matters only for a late try-acquire. Its caller may have left, and unlike a timeout, the refusal of an
-    /// earlier copy is not remembered.</summary>
-    public CallArrival? ArrivalOf(AcquireCall call)
-    {
-        var arrival = new CallArrival(Time.UnixMicroseconds(), FollowsPause: IsResuming());
-        return SharesKeys || (call.Wait == TimeSpan.Zero && arrival.IsOverdue(call)) ? arrival : null;
-    }
+    /// alone, it matters only for an HTTP try-acquire after a pause, whose caller may have failed to cancel it.
+    /// </summary>
+    public CallArrival? ArrivalOf(AcquireCall call) =>
+        SharesKeys || (call is { ProxyAskedAt: not 0, Wait.Ticks: 0 } && IsResuming())
+            ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
+            : null;
 
     /// <summary>Whether the proxy of a request has reported that its caller has left this call. A proxy gives each call
     /// of its caller a new <see cref="AcquireCall.Ask"/>, which other callers need not do.</summary>

@@ -86,9 +86,6 @@ internal sealed class TwoActivationsRig : IDisposable
         _isResuming = false;
     }
 
-    /// <summary>Runs a call at the grain, without a caller that would confirm its grant.</summary>
-    public Task<AcquireResult> DeliverAsync(AcquireCall call) => _grain.AcquireAsync(call).Soon();
-
     /// <summary>Lets the silo report from now on that it has just resumed.</summary>
     public void StayResuming() => _isResuming = true;
 
