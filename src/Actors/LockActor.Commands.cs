@@ -84,7 +84,7 @@ public sealed partial class LockActor
 
         if (open is not null)
         {
-            return owner is null && !cancellationToken.CanBeCanceled && !request.IsProxied
+            return owner is null && !cancellationToken.CanBeCanceled
                 ? new(open.Task)
                 : WaitForGrantAsync(open, call, request, owner, cancellationToken);
         }
@@ -184,13 +184,6 @@ public sealed partial class LockActor
 
             var reply = await open.Task.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            if (reply.IsGranted && _table.IsAbandoned?.Invoke(request) == true)
-            {
-                // The grant becomes provisional, so no caller may get it from this call.
-                DetachCall(call, request.Id);
-                return new AcquireReply(LockOutcome.Unavailable);
-            }
-
             if (owner is null || PendingAcquire.IsFinal(request, reply, _table.Time.Monotonic()))
             {
                 return reply;

@@ -58,7 +58,8 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             return new(GrainMessageMapper.Reject(violation));
         }
 
-        if (_silo.IsAbandoned(request))
+        // A proxy gives each call of its caller a new Ask, which other callers need not do.
+        if (request.IsProxied && _silo.Disconnected.Contains(call.Ask))
         {
             Actor.ReportIdle();
             return new(Abandoned);

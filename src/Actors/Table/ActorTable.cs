@@ -97,10 +97,6 @@ internal sealed class ActorTable : IDisposable
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }
 
-    /// <summary>Whether the proxy of a request has reported that it drops the answer to this call. Null if callers
-    /// report that with a cancellation token.</summary>
-    internal Predicate<LockRequest>? IsAbandoned { get; init; }
-
     /// <summary>Null unless the actors belong to a silo, and the store has a grace period.</summary>
     public IRestoreCoordinator? Coordinator { get; set; }
 

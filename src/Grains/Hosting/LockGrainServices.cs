@@ -69,7 +69,6 @@ internal sealed class LockGrainServices : IDisposable
         Table = new ActorTable(options.Value.Limits, options.Value.Store, options.Value.IdleAfter, time, monitor)
         {
             GrantGuard = options.Value.Store.IsDurable ? pauses : _watch,
-            IsAbandoned = IsAbandoned,
             IsResuming = hasStandbys && pauses is not null ? () => pauses.IsResuming() && OtherSilos().Count > 0 : null,
             LongHeld = options.Value.LongHeld,
             MaxRecurringKeys = options.Value.MaxRecurringKeys,
@@ -95,7 +94,7 @@ internal sealed class LockGrainServices : IDisposable
     public RecentlyCountedIds<long> ServedElsewhere { get; } = new();
 
     /// <summary>The <see cref="AcquireCall.Ask"/> of the latest calls whose callers have disconnected. That report can
-    /// arrive before its call, or before the store has answered it.</summary>
+    /// arrive before its call.</summary>
     public RecentlyCountedIds<long> Disconnected { get; } = new();
 
     /// <inheritdoc cref="RenewResult.Silo"/>
@@ -131,11 +130,6 @@ internal sealed class LockGrainServices : IDisposable
         SharesKeys || (call is { ProxyAskedAt: not 0, Wait.Ticks: 0 } && IsResuming())
             ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
             : null;
-
-    /// <summary>Whether the proxy of a request has reported that its caller has left this call. A proxy gives each call
-    /// of its caller a new <see cref="AcquireCall.Ask"/>, which other callers need not do.</summary>
-    public bool IsAbandoned(LockRequest request) =>
-        request is { IsProxied: true, Caller: AcquireCall call } && Disconnected.Contains(call.Ask);
 
     /// <summary>Whether this silo is still a member of the cluster. False if it has resumed after it was declared dead,
     /// and is about to exit.</summary>

@@ -18,23 +18,14 @@ public sealed class DisconnectedCallerTests : IDisposable
         _rig.Dispose();
     }
 
-    [Theory]
-    [MemberData(nameof(Modes))]
-    public async Task Grant_ForACallerThatLeftDuringItsCall_BlocksOnlyForTheConfirmWindow(LockMode mode)
-    {
-        await DisconnectDuringCallAsync(Proxied(mode));
-
-        _rig.PassConfirmWindow();
-
-        Assert.Equal(LockOutcome.Granted, await TryAsRivalAsync());
-    }
-
+    /// <summary>A client of release 0.10 may back off for longer than the confirm window.</summary>
     [Theory]
     [MemberData(nameof(Modes))]
     public async Task Request_ThatIsRepeatedAfterTheDisconnect_KeepsItsLock(LockMode mode)
     {
         var request = Proxied(mode);
         await DisconnectDuringCallAsync(request);
+        _rig.PassConfirmWindow();
 
         var again = await _rig.Service.AcquireAsync(Key, request).Soon();
         _rig.PassConfirmWindow();
