@@ -22,18 +22,19 @@ internal struct StaleLeases
     }
 
     /// <summary>Adds a lease that ended before it expired in the store.</summary>
-    /// <param name="scope">Null unless the lease must stay if another activation has changed its holds.</param>
+    /// <param name="hasHolds">Whether the lease must stay if another activation has changed its holds.</param>
+    /// <param name="knownHolds">See <see cref="StoreEffect.KnownHolds"/>.</param>
     /// <param name="mayLackHolders">See <see cref="Entry.MayLackHolders"/>.</param>
-    public void Add(in Lease lease, bool isOursToRemove, ScopeRecorder? scope, bool mayLackHolders)
+    public void Add(in Lease lease, bool isOursToRemove, bool hasHolds, RequestId[]? knownHolds, bool mayLackHolders)
     {
-        var epoch = scope is null ? Epoch.None : lease.Epoch;
+        var epoch = hasHolds ? lease.Epoch : Epoch.None;
         var entry = isOursToRemove
             ? new Entry(lease.Id, lease.LatestExpiry, Guarded: false, epoch)
             {
                 UnsharedEpoch = lease.UnsharedEpoch == Epoch.None ? epoch : lease.UnsharedEpoch,
             }
             : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch);
-        Add(entry with { KnownHolds = scope?.KnownHolds(holder: null), MayLackHolders = mayLackHolders });
+        Add(entry with { KnownHolds = knownHolds, MayLackHolders = mayLackHolders });
         if (lease.IsShortening && isOursToRemove)
         {
             // Both ids are this process's own, and a failed extension may have prolonged either.

@@ -143,8 +143,8 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
     private StoreReply Write(SimLeaseStore stored, in StoreEffect effect, bool reclaims) =>
         reclaims ? stored.ExtendInGracePeriod(effect, Now) : stored.Apply(effect, Now);
 
-    /// <summary>Writes a semaphore's lease with the permits of its whole batch, or in a grace period with those that
-    /// are in use. It records the batch only with the tokens that the write has proposed.</summary>
+    /// <summary>Writes a semaphore's lease with the permits of its whole batch, or in a grace period with the permits
+    /// in use. It records the batch only with the tokens that the write has proposed.</summary>
     private StoreReply Reserve(SimLeaseStore stored, in StoreEffect effect, bool reclaims)
     {
         var recordsBatch = effect.Batch?.Journal is not null && !reclaims && stored.Fence <= effect.Fence.Value;
