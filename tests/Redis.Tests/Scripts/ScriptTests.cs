@@ -9,6 +9,9 @@ namespace LockActors.Redis.Tests;
 /// <summary>Every branch of every script.</summary>
 public sealed partial class ScriptTests : IAsyncLifetime
 {
+    private const string ReadersId = "0123456789abcdef0001000000000000";
+    private const string SemaphoreId = "0123456789abcdef0181000000000000";
+
     private static readonly LockKey Key = "script";
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
@@ -256,6 +259,36 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await _plain.KeyDeleteAsync("lock:script");
         Assert.Equal(MasterResultCode.Absent, (await ExtendAsync(Second, MissingLeasePolicy.PutBack)).Answer);
         Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(Second, MissingLeasePolicy.Place)).Answer);
+    }
+
+    /// <summary>After a data loss, a process with outdated memory has restored an earlier lease, which has ended since.
+    /// A counter that is one above the token is the mark of a revoke.</summary>
+    [RedisTheory]
+    [InlineData(SemaphoreId, 5000, true)]
+    [InlineData(SemaphoreId, 201, false)]
+    [InlineData(ReadersId, 202, true)]
+    public async Task Extend_AfterAnEarlierLeaseHasRaisedTheCounter_RestoresALeaseThatWasNotRevoked(
+        string earlier, long counter, bool isRestored)
+    {
+        var outdated = First with { Lease = LeaseId.FromBits(Guid.Parse(earlier)), Fence = new(counter) };
+        await ExtendAsync(outdated, MissingLeasePolicy.PutBack);
+        await RemoveAsync(outdated.Lease);
+
+        var reply = await ExtendAsync(Second, MissingLeasePolicy.Place);
+
+        Assert.Equal(isRestored ? MasterResultCode.PlacedAgain : MasterResultCode.FenceTooLow, reply.Answer);
+        var record = (string)(await _plain.StringGetAsync("{lock:script}:fence"))!;
+        Assert.Equal(isRestored ? Second.Token.Value : counter, FenceRecord.TokenOf(record).Value);
+    }
+
+    [RedisFact]
+    public async Task Extend_AfterALaterSemaphore_DoesNotRestoreTheLease()
+    {
+        var later = Second with { Lease = LeaseId.FromBits(Guid.Parse(SemaphoreId)), Fence = new(5000) };
+        await PlaceAsync(later);
+        await RemoveAsync(later.Lease);
+
+        Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(First, MissingLeasePolicy.Place)).Answer);
     }
 
     /// <summary>If it stayed without its record, a catch-up would take it for the key of another program.</summary>

@@ -127,7 +127,11 @@ local function lease_verbs()
     local first = verbs.first_token(text)
     -- A fence that has counted the lease shows that Redis did not lose it, so it has ended.
     if puts_back and counter >= first then return {ABSENT, 0, counter} end
-    local has_successor = counter > first and verbs.first_token(known) ~= first
+    local recorded = verbs.first_token(known)
+    -- An earlier lease that was restored from outdated memory has reserved these tokens, which a grace period keeps
+    -- from being issued. The mark of a revoke is only one above the token.
+    if recorded and recorded < first and counter > first + 1 then counter = 0 end
+    local has_successor = counter > first and recorded ~= first
     if has_successor then return {FENCE_TOO_LOW, 0, counter} end
     redis.call('SET', lock, lease, 'PX', ttl)
     verbs.raise(fence, counter, more, last, text, retention)

@@ -76,6 +76,12 @@ public sealed class SimLeaseStore
     /// </summary>
     public StoreReply ExtendInGracePeriod(in StoreEffect effect, TimeSpan now)
     {
+        if (now >= _until && !_hasRaisedFence && _placed.Token < effect.Token && Fence > effect.Token.Value + 1)
+        {
+            // An earlier lease that was restored from outdated memory has reserved these tokens.
+            Fence = 0;
+        }
+
         if (now < _until || _hasRaisedFence || _placed.Token != effect.Token)
         {
             return Extend(effect, now);
