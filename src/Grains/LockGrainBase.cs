@@ -88,7 +88,7 @@ internal abstract class LockGrainBase : IGrainBase, ILockGrain, ILockWaitsGrain
             request = request with { Hold = LockRequest.OverdueAfter };
         }
 
-        return ActorAcquire.RunAsync(Actor, request, call.Ask, _silo);
+        return ActorAcquire.RunAsync(Actor, request, call, _silo);
     }
 
     public virtual async ValueTask<RenewResult> ConfirmAsync(Guid leaseId) => IsSuperseded()

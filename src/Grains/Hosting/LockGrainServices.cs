@@ -28,6 +28,7 @@ internal sealed class LockGrainServices : IDisposable
     private readonly SiloPauseGuard? _pauses;
     private readonly Lazy<ReleaseLookup?> _releases;
     private readonly Lazy<PeerSilos?> _peers;
+    private readonly RecentlyCountedIds<(Guid Request, long AskedAt)> _refusedTries = new();
 
     public LockGrainServices(
         IOptions<LockGrainOptions> options,
@@ -123,13 +124,22 @@ internal sealed class LockGrainServices : IDisposable
 
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
-    /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. At a silo that is
-    /// alone, it matters only for an HTTP try-acquire after a pause, whose caller may have failed to cancel it.
+    /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. A silo that is alone
+    /// ignores it, so that a wrong clock costs its callers nothing, unless the caller of a try-acquire may be gone.
     /// </summary>
-    public CallArrival? ArrivalOf(AcquireCall call) =>
-        SharesKeys || (call is { ProxyAskedAt: not 0, Wait.Ticks: 0 } && IsResuming())
-            ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
-            : null;
+    public CallArrival? ArrivalOf(AcquireCall call) => SharesKeys || (call.Wait == TimeSpan.Zero && MayBeGone(call))
+        ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
+        : null;
+
+    /// <summary>Records the refusal of a try-acquire, which the engine does not remember because its caller may try
+    /// again with the same id.</summary>
+    public void OnRefused(AcquireCall call)
+    {
+        if (call.FirstAskedAt != 0 && !SharesKeys)
+        {
+            _refusedTries.TryAdd((call.RequestId, call.FirstAskedAt));
+        }
+    }
 
     /// <summary>Whether this silo is still a member of the cluster. False if it has resumed after it was declared dead,
     /// and is about to exit.</summary>
@@ -176,4 +186,10 @@ internal sealed class LockGrainServices : IDisposable
     }
 
     public void Dispose() => Table.Dispose();
+
+    /// <summary>Whether a try-acquire is a late copy of a call that was refused, or comes over HTTP after a pause, in
+    /// which its caller may have failed to cancel it.</summary>
+    private bool MayBeGone(AcquireCall call) => (call.ProxyAskedAt != 0 && IsResuming())
+        || (new CallArrival(Time.UnixMicroseconds(), FollowsPause: false).IsOverdue(call)
+            && _refusedTries.Contains((call.RequestId, call.FirstAskedAt)));
 }

@@ -8,9 +8,8 @@ namespace LockActors.Grains;
 /// return to the grain's scheduler.</summary>
 internal static class ActorAcquire
 {
-    /// <param name="ask">See <see cref="AcquireCall.Ask"/>.</param>
     public static async ValueTask<AcquireResult> RunAsync(
-        LockActor actor, LockRequest request, long ask, LockGrainServices silo)
+        LockActor actor, LockRequest request, AcquireCall call, LockGrainServices silo)
     {
         var reply = await actor.AcquireAsync(request).ConfigureAwait(false);
         if (request is { Hold.Ticks: > 0, AlwaysConfirms: false }
@@ -25,9 +24,13 @@ internal static class ActorAcquire
             // The proxy's caller expects only a grant that had to wait to be provisional, not one that was late.
             reply = reply with { Grant = answered with { NeedsProxyConfirm = true } };
         }
-        else if (reply.Outcome == LockOutcome.Queued && silo.ServedElsewhere.Contains(ask))
+        else if (reply.Outcome == LockOutcome.Queued && silo.ServedElsewhere.Contains(call.Ask))
         {
             actor.DetachServed(request.Id);
+        }
+        else if (reply.Outcome == LockOutcome.Busy)
+        {
+            silo.OnRefused(call);
         }
 
         return GrainMessageMapper.Of(reply, request.Id, silo.Time);
