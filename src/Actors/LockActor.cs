@@ -51,6 +51,7 @@ public sealed partial class LockActor : IDeadlineOwner
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
             Turn = table.TakesTurns ? new() : null,
+            Random = table.Random,
         };
     }
 

@@ -227,10 +227,14 @@ public sealed partial class LockMachine
 
         // It may be the lease that was revoked here, under a new id.
         _deferred.FailRevokes(_decision);
-        foreach (var waiter in _queue.Tries)
+        foreach (var waiter in _queue.All)
         {
-            // If this lease ends too, the next one may have room again.
+            // If this lease ends too, the next one may have room for the waiter, or list it as a holder.
             waiter.HasLoadedAfterRefusal = false;
+        }
+
+        if (_queue.Tries.Any())
+        {
             _verifier.CheckAt(Now);
         }
 
@@ -239,7 +243,7 @@ public sealed partial class LockMachine
         if (IsOwnSharedLease(lease))
         {
             _lease.Former = _lease.Id;
-            _lease.Id = _lease.Id.OfNextProcess((ushort)At.UnixMicroseconds);
+            _lease.Id = _lease.Id.OfNextProcess((ushort)NextRandom());
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
             ReopenUncertainExpiries();

@@ -130,9 +130,9 @@ public sealed partial class LockMachine
     {
         _lease.Former = found.Lease;
         _renewals.RewriteLease();
-        if (_lease.MayBeLost && !found.MayHaveEnded)
+        if (Recorder!.OnClaimLost(found.Journal!) || !found.MayHaveEnded)
         {
-            // Another activation has restored the lease, and may renew its holders until the claim arrives.
+            // Another activation has written the lease since, and the claim replaces its records of the holders.
             ExpectUnknownHolders();
         }
     }

@@ -94,6 +94,9 @@ internal sealed class ActorTable : IDisposable
 
     internal MigratedLeaseLoader MigratedLeases { get; }
 
+    /// <summary>See <see cref="LockMachine.Random"/>. It must be thread-safe.</summary>
+    internal Random Random { get; set; } = Random.Shared;
+
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }
 

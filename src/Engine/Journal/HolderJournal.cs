@@ -20,20 +20,33 @@ internal sealed class HolderJournal(HolderJournal? previous, string latest, Jour
 
     public bool IsSnapshot => _previous is null;
 
+    /// <summary>The first version that the writer has given the lease under its present id, or 0 if it has created
+    /// the lease.</summary>
+    public long FirstVersion { get; init; }
+
     /// <summary>The last version that the writer knows of under the lease's previous id.</summary>
     public long FormerVersion { get; init; }
 
-    /// <summary>Whether a store must refuse this write, because the lease that it would change has a later journal:
-    /// the write has arrived late, or another activation has changed the holders since they were loaded.</summary>
+    /// <summary>Whether a store must refuse this write, because its writer does not know the stored journal: the
+    /// write has arrived late, or another activation has changed the holders since they were loaded.</summary>
     /// <param name="storedAs">The id under which the store has the lease.</param>
     /// <param name="version">The version of the stored journal, or 0 if there is none.</param>
     public bool IsOvertakenBy(LeaseId storedAs, long version) =>
-        version > (storedAs == commit.Lease ? Version : FormerVersion);
+        storedAs == commit.Lease ? IsOutside(version, FirstVersion, Version) : version > FormerVersion;
+
+    /// <summary>Whether a stored journal has none of the versions that one activation has written.</summary>
+    /// <param name="version">Its version, or 0 if there is no journal.</param>
+    public static bool IsOutside(long version, long first, long last) =>
+        version > last || (version > 0 && version < first);
 
     /// <summary>Returns a copy with these holders appended. Their lines end with a repetition of the commit line, so
     /// that a store can add them to <see cref="Latest"/> or leave them out.</summary>
     public HolderJournal With(ReadOnlySpan<HolderRecord> holders) =>
-        new(_previous, Latest + JournalFormat.Write(holders, [], commit), commit) { FormerVersion = FormerVersion };
+        new(_previous, Latest + JournalFormat.Write(holders, [], commit), commit)
+        {
+            FirstVersion = FirstVersion,
+            FormerVersion = FormerVersion,
+        };
 
     public string ToText() => IsSnapshot ? Latest : string.Create(Length, this, static (text, last) =>
     {

@@ -15,6 +15,10 @@ internal sealed class HolderRecorder
 
     private const int FormerIdsKept = 32;
 
+    /// <summary>The most versions that a claim skips. Redis compares versions as doubles, which leaves room for 2^33
+    /// claims of one lease.</summary>
+    private const int MaxVersionGap = 1 << 20;
+
     /// <summary>The last ids that the lease has had, which every snapshot lists. An activation that had one of them may
     /// not know that the lease has changed hands, and would remove it if it got that id again.</summary>
     private readonly List<LeaseId> _formerIds = [];
@@ -29,6 +33,15 @@ internal sealed class HolderRecorder
     private HolderJournal? _journal;
     private int _lines;
     private long _version;
+
+    /// <summary>The id under which this activation writes the lease, and its first version with that id.</summary>
+    private (LeaseId Lease, long FirstVersion) _own;
+
+    /// <summary>The last version that is known under <see cref="Lease.Former"/>.</summary>
+    private long _formerVersion;
+
+    /// <summary>The last version that the store acknowledged, or that was loaded from it.</summary>
+    private long _storedVersion;
     private JournalSync _sync;
     private ReaderRecording _readerRecording;
 
@@ -39,9 +52,6 @@ internal sealed class HolderRecorder
     /// </summary>
     private bool _isBatchUnacknowledged;
     private ReaderRate _readers = new();
-
-    /// <summary>The last version that the store acknowledged, or that was loaded from it.</summary>
-    public long StoredVersion { get; private set; }
 
     /// <summary>Whether the store may lack a change that must be written now.</summary>
     public bool HasUnwritten => _sync != JournalSync.Stored;
@@ -88,7 +98,7 @@ internal sealed class HolderRecorder
 
     public void OnWritten(HolderJournal written, TimeSpan now)
     {
-        StoredVersion = written.Version;
+        _storedVersion = written.Version;
         if (IsOpen)
         {
             _readerRecording = _readers.IsHot(now) ? ReaderRecording.Deferred : ReaderRecording.Announced;
@@ -142,15 +152,27 @@ internal sealed class HolderRecorder
         var version = journal?.Commit.Version ?? 0;
         _formerIds.AddRange(JournalFormat.ReadFormerIds(journal?.Text ?? ""));
         var ended = _ended.Where(static each => each.Reason.IsFinal()).Select(static each => each.Lease).ToHashSet();
-        StoredVersion = version;
+        _storedVersion = version;
+        _formerVersion = version;
         _version = Math.Max(_version, version);
         _ended.Clear();
         _endedInJournal = 0;
         return ended;
     }
 
-    /// <summary>Records the id that a lease is giving up, and makes sure that its new one is no earlier one.</summary>
-    public void OnRenaming(ref Lease lease)
+    /// <summary>Records the journal that the store has in place of this activation's claim, which the next claim must
+    /// still find.</summary>
+    /// <returns>Whether it is later than the journal that was claimed.</returns>
+    public bool OnClaimLost(StoredJournal found)
+    {
+        var isLater = found.Commit.Version > _formerVersion;
+        _formerVersion = found.Commit.Version;
+        return isLater;
+    }
+
+    /// <summary>Prepares a write that changes the id of a lease. The new id is none of its earlier ones. Another
+    /// activation may claim the same id, so the versions of a claim begin after a random gap.</summary>
+    public void OnRenaming(ref Lease lease, uint random)
     {
         if (!_formerIds.Contains(lease.Former))
         {
@@ -162,6 +184,17 @@ internal sealed class HolderRecorder
         {
             lease.Id = lease.Id.Next();
         }
+
+        if (lease.IsShortening)
+        {
+            _formerVersion = _version;
+            _own.Lease = lease.Id;
+        }
+        else if (lease.Id != _own.Lease)
+        {
+            _version += random % MaxVersionGap;
+            _own = (lease.Id, _version + 1);
+        }
     }
 
     /// <summary>Whether another activation has written the lease since this one last loaded or wrote it.</summary>
@@ -169,20 +202,21 @@ internal sealed class HolderRecorder
     public bool IsChangedElsewhere(RestoredLease found, in Lease lease)
     {
         var version = found.Journal?.Commit.Version ?? 0;
-        if (found.Lease == lease.Id || (found.Lease == lease.Former && !lease.IsUnclaimed))
+        if (found.Lease == lease.Id)
         {
-            return version > _version;
+            return found.Lease != _own.Lease || HolderJournal.IsOutside(version, _own.FirstVersion, _version);
         }
 
-        return version > StoredVersion || (lease.IsUnclaimed && found.Lease != lease.Former);
+        return found.Lease == lease.Former ? version > _formerVersion : lease.IsUnclaimed || version > _storedVersion;
     }
 
     /// <summary>Creates the journal of a new lease, whose only holder is the waiter.</summary>
     public HolderJournal Begin(Waiter first, in StoreEffect placing, TimeSpan now)
     {
         _journal = null;
+        _own = (placing.Lease, FirstVersion: 0);
         var commit = new JournalCommit(now, placing.Ttl, placing.Limit, default, placing.Lease, ++_version);
-        return Append([first.ToRecord(placing.Lease, placing.Token, now)], [], commit, _version);
+        return Append([first.ToRecord(placing.Lease, placing.Token, now)], [], commit);
     }
 
     /// <summary>Creates the journal for an extension, with the validity that it will give to each renewal.</summary>
@@ -228,16 +262,20 @@ internal sealed class HolderRecorder
         {
             LacksOnlyReaders = lacksOnlyReaders,
         };
-        return Append(records, ended, commit, formerVersion: lease.IsUnclaimed ? StoredVersion : _version);
+        return Append(records, ended, commit);
     }
 
     private void RequireWriteOf(LeaseId holder) => _sync |= Defers(holder) ? JournalSync.Stored : JournalSync.Changed;
 
     private HolderJournal Append(
-        ReadOnlySpan<HolderRecord> holders, ReadOnlySpan<LeaseId> ended, in JournalCommit commit, long formerVersion)
+        ReadOnlySpan<HolderRecord> holders, ReadOnlySpan<LeaseId> ended, in JournalCommit commit)
     {
         _lines = (_journal is null ? 0 : _lines + ended.Length) + holders.Length + 1;
-        _journal = new(_journal, JournalFormat.Write(holders, ended, commit), commit) { FormerVersion = formerVersion };
+        _journal = new(_journal, JournalFormat.Write(holders, ended, commit), commit)
+        {
+            FirstVersion = _own.FirstVersion,
+            FormerVersion = _formerVersion,
+        };
         foreach (var holder in _changed)
         {
             holder.IsUnrecorded = false;

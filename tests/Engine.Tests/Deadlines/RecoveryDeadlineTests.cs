@@ -72,6 +72,9 @@ public sealed class RecoveryDeadlineTests
         var outdated = _key.Start(limits: Limits);
         _key.Run(outdated, static rig => rig.Read(1, ttl: 10));
         var current = _key.Start(limits: Limits);
+
+        // With its wall clock at zero, its claim skips no version.
+        current.WallStep = -current.Now;
         _key.Run(current, rig => rig.Read(2, ttl: ttl)).Only(AnswerKind.Granted);
         _key.GoBackTo(new());
 

@@ -124,7 +124,9 @@ public sealed class LeaseComparerTests
     {
         var recorder = new HolderRecorder();
         var commit = new JournalCommit { Lease = Group, Version = version };
-        recorder.OnLoaded(StoredJournal.WithoutHolders(commit with { Version = 5 }, Stored.Left));
+        recorder.OnLoaded(StoredJournal.WithoutHolders(commit with { Version = 4 }, Stored.Left));
+        var first = Waiter.Rent(default, new() { Id = Some.Request(1) }, Some.Lease(1), service: 0, now: default);
+        recorder.Begin(first, new() { Lease = Group }, now: default);
         var found = Stored with { Lease = Group, Journal = StoredJournal.WithoutHolders(commit, Stored.Left) };
 
         Assert.Equal(isSuccessor, Compare(Granted(Group), found).OfShared(recorder).Kind == EvidenceKind.Successor);

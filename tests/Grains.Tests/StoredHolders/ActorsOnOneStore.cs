@@ -51,15 +51,18 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
 
     /// <param name="recordsHolders">False for an activation that writes as release 0.6 does.</param>
     /// <param name="service">Another number stands for another cluster.</param>
-    public LockActor Activate(bool recordsHolders = true, uint service = 1)
+    /// <param name="claim">The number from which its claims take their id and their gap of versions. Default: another
+    /// one for each activation.</param>
+    public LockActor Activate(bool recordsHolders = true, uint service = 1, long? claim = null)
     {
-        // The clock stands still, and differs for each activation, so that each gives the lease another id.
+        // The clock stands still, and differs for each activation.
         var time = new SimClock();
         time.Advance(TimeSpan.FromMilliseconds(_tables.Count + 1));
         _tables.Add(new(LockLimits.Default, Open(), Ttl, time, new ProcessMonitor(time, "silo", NullLogger.Instance))
         {
             Service = service,
             RecordsHolders = recordsHolders,
+            Random = new FixedRandom(claim ?? _tables.Count),
         });
         return _tables[^1].Get("k");
     }
@@ -94,4 +97,9 @@ internal sealed class ActorsOnOneStore(StoreKind kind) : IAsyncDisposable
             new GrainStorageLeaseStore(Rows, "test", new(), new SimClock(), NullLogger.Instance, static () => false),
         _ => RedisLeaseStores.Create(ReplaceableLockSilo.OptionsFor(Masters)),
     };
+
+    private sealed class FixedRandom(long number) : Random
+    {
+        public override long NextInt64() => number;
+    }
 }

@@ -55,6 +55,23 @@ public sealed class HolderJournalTests
     }
 
     [RedisTheory]
+    [InlineData(StoreKind.Redis)]
+    [InlineData(StoreKind.File)]
+    [InlineData(StoreKind.GrainStorage)]
+    public async Task Activations_ThatClaimTheSameId_KeepEveryHolderAndTheLimit(StoreKind store)
+    {
+        await using var key = await StartAsync(store);
+        var one = await TakeAsync(key.Activate(), Permit(2));
+        var (first, second) = (key.Activate(claim: 1 << 16), key.Activate(claim: 100 << 16));
+        await second.LoadAsync();
+        await TakeAsync(first, Permit(2));
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(second, one));
+
+        Assert.Null((await key.Activate().AcquireAsync(Permit(2))).Grant);
+    }
+
+    [RedisTheory]
     [MemberData(nameof(Stores))]
     public async Task Activation_ThatFoundTheLockFree_JoinsALeaseThatAnotherWroteSince(StoreKind store)
     {

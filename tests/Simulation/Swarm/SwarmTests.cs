@@ -45,6 +45,13 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "CoincidingFaults")]
     [InlineData("8303184")]
     [InlineData(
+        "24001156 --only Permits,MinHold,ShortTtls,SecondSilo,SiloPauses,Failovers,LateMessages,LostMessages,"
+        + "AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery,SingleRedis")]
+    [InlineData(
+        "23116975 --only Upgrades,Caching,SecondSilo,ThirdSilo,WebSilo,LoadBeforeWrite,RepeatedMessages,AnyActivation")]
+    [InlineData("29862261 --only RepeatedMessages")]
+    [InlineData("29883804 --only Permits,Caching,RepeatedMessages")]
+    [InlineData(
         "2015516 --only GrainCallers,HttpCallers,Readers,Permits,SharedScopes,Revokes,SecondSilo,ThirdSilo,"
         + "FastDetection,SiloKills,SiloPauses,DataLoss,Failovers,LostMessages,RepeatedMessages,AnyActivation,"
         + "CoincidingFaults,FaultsAfterRecovery")]

@@ -107,4 +107,9 @@ internal enum Switch
     /// <summary>The Redis counts permits and lets lock services share a lock, as a single Redis does. Otherwise it
     /// leaves that to the silos, as a Redlock quorum does.</summary>
     SingleRedis,
+
+    /// <summary>All silos choose the same id when they claim a shared lease, as two otherwise do once in 32,768 times.
+    /// It has no effect in a store without journals, or one that loses data, for which SAFETY assumes different ids.
+    /// </summary>
+    SameClaimIds,
 }

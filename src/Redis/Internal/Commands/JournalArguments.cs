@@ -7,7 +7,7 @@ namespace LockActors.Redis;
 /// </summary>
 internal static class JournalArguments
 {
-    public const int Count = 8;
+    public const int Count = 9;
 
     private const int ServiceDigits = 8;
     private const int GroupDigits = 16;
@@ -30,6 +30,7 @@ internal static class JournalArguments
                 lease[..(command.Places ? ServiceDigits : GroupDigits)],
                 effect.Old.IsNone ? RedisValue.EmptyString : effect.Old.Reveal(),
                 journal.FormerVersion,
+                journal.FirstVersion,
                 journal.Version,
                 effect.Batch?.Journal?.Latest[journal.Latest.Length..] ?? RedisValue.EmptyString,
                 journal.IsSnapshot ? 1 : 0,

@@ -62,10 +62,12 @@ function journal_verbs()
   -- first: the index of the journal's arguments, which include the following.
   -- prefix: that of the lock service for a new lease, and that of the lease itself for an extension.
   -- former, former_version: the id that the verb replaces (or empty), and the last version that may have that id.
+  -- first_version, version: the range of versions that the caller has written under the id of the lease.
   -- batch: the lines of further holders, which follow text if the verb says that it has served its whole batch.
   -- is_whole: 1 if text is the whole journal, and 0 if it continues the previous version.
   function verbs.write(first, verb, lock, ...)
-    local lease, prefix, former, former_version, version, batch, is_whole, text = unpack(ARGV, first, first + 7)
+    local lease, prefix, former, former_version, first_version, version, batch, is_whole, text =
+      unpack(ARGV, first, first + 8)
     local key = journal_key(lock, lease)
     if string.sub(lease, SHARED_SUFFIX_AT) ~= 'SHARED_SUFFIX' then return write_holds(key, text, verb, lock, ...) end
     local shares = shares_of(lock)
@@ -80,10 +82,12 @@ function journal_verbs()
     local last = read_end(lock, key, shares[lease] or shares[former])
     if not last then return verb(lock, ...) end
     local id, stored = string.match(last, ' (%x+) (%d+)\n$')
-    if id and shares[id] and tonumber(stored) > tonumber(id == lease and version or former_version) then
+    stored = tonumber(stored)
+    if id and shares[id] and (stored > tonumber(id == lease and version or former_version)
+        or (id == lease and stored < tonumber(first_version))) then
       return {HELD_BY_OTHER, 0, 0}
     end
-    if is_whole == '0' and not (id == lease and tonumber(stored) == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
+    if is_whole == '0' and not (id == lease and stored == version - 1) then return {JOURNAL_BEHIND, 0, 0} end
     local reply, has_served_batch, token = verb(lock, ...)
     if has_succeeded(reply) then
       -- The proposed token may be another service's, and the holder would get it after a crash.

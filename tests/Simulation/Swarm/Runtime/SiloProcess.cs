@@ -72,6 +72,12 @@ internal sealed class SiloProcess : OrleansProcess, ILocalSiloDetails
             participant.Participate(_lifecycle);
         }
 
+        if (HostsLocks && World.Settings.Has(Switch.SameClaimIds)
+            && !World.Settings.Switches.Overlaps([Switch.OwnStore, Switch.DataLoss, Switch.Failovers]))
+        {
+            Actors.Random = new SameIdRandom();
+        }
+
         World.Cluster.Membership.Set(this, SiloStatus.Joining);
         await _lifecycle.StartAsync();
         _application.NotifyStarted();
@@ -133,6 +139,12 @@ internal sealed class SiloProcess : OrleansProcess, ILocalSiloDetails
     private sealed record Builder(IServiceCollection Services) : ISiloBuilder
     {
         public IConfiguration Configuration => throw new NotSupportedException();
+    }
+
+    /// <summary>Leaves out the bits from which a claim takes its id.</summary>
+    private sealed class SameIdRandom : Random
+    {
+        public override long NextInt64() => Shared.NextInt64() & ~(long)ushort.MaxValue;
     }
 
     private sealed class ModelRuntimePing(IServiceProvider services, SiloProcess from) : RuntimePing(services)
