@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>The write of a waiter's lease fails at the grain, but is stored. The standby claims that lease under a new
@@ -34,6 +36,25 @@ public sealed class TimedOutWaiterTests : GrainAndStandby
 
         Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3)).Kind);
         Renew(Grain, lease);
+    }
+
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Share_WhoseCallerTimesOutWhileItsBatchIsWritten_KeepsNoWriterOut(LockMode mode)
+    {
+        var writer = Hold(Grain, Request(3));
+        var waiting = Request(1, mode) with { Wait = TimeSpan.FromSeconds(3), Hold = TimeSpan.Zero };
+        Acquire(Grain, waiting);
+        Acquire(Grain, waiting with { Id = Some.Request(2) });
+        Grain.Release(writer);
+        Key.Store.Apply(Grain.Effect with { Journal = Grain.Effect.Batch!.Journal }, Key.Now);
+        Grain.Cancel(2, CancelReason.Timeout);
+        Release(Standby, Hold(Standby, waiting), 1);
+
+        Key.Run(Grain, static rig => rig.Placed());
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(4)).Kind);
     }
 
     private void FailAndClaim(LockMode mode, bool alwaysConfirms = true)
