@@ -20,6 +20,22 @@ public sealed class OutdatedMemoryTests : GrainAndStandby
     }
 
     [Theory]
+    [InlineData(true, AnswerKind.Granted)]
+    [InlineData(false, AnswerKind.Rejected)]
+    public void Upgrade_WhoseReaderExpiresInMemory_GoesOnIfItWasRenewedElsewhere(bool isRenewed, AnswerKind expected)
+    {
+        var reader = Hold(Grain, Request(1, LockMode.Upgradeable) with { Ttl = TimeSpan.FromSeconds(2) });
+        var other = Hold(Grain, Request(3, LockMode.Shared) with { Ttl = TimeSpan.FromSeconds(2) });
+        var wait = TimeSpan.FromSeconds(20);
+        Assert.Empty(Key.Run(
+            Grain, rig => rig.Acquire(Upgrade(reader) with { Wait = wait, Hold = wait, AlwaysConfirms = false })));
+        Renew(Standby, isRenewed ? reader : other);
+        Pass(3);
+
+        Assert.Equal(expected, Key.Ask(Grain, static rig => rig.Expire()));
+    }
+
+    [Theory]
     [MemberData(nameof(Modes))]
     public void Confirmation_OfALeaseThatWasRevokedElsewhere_Fails(LockMode mode)
     {

@@ -49,6 +49,12 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery,SingleRedis")]
     [InlineData(
         "23116975 --only Upgrades,Caching,SecondSilo,ThirdSilo,WebSilo,LoadBeforeWrite,RepeatedMessages,AnyActivation")]
+    [InlineData(
+        "24008543 --only ProtocolCallers,Upgrades,Permits,MinHold,Cancellations,ShortTtls,SecondSilo,ThirdSilo,"
+        + "FastDetection,SiloPauses,CoincidingFaults")]
+    [InlineData(
+        "24008345 --only GrainCallers,Readers,Permits,NestedScopes,MinHold,Caching,Cancellations,SecondSilo,"
+        + "StoreStalls,AnyActivation,CoincidingFaults,SingleRedis")]
     [InlineData("29862261 --only RepeatedMessages")]
     [InlineData("29883804 --only Permits,Caching,RepeatedMessages")]
     [InlineData(
