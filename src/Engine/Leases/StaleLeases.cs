@@ -24,8 +24,9 @@ internal struct StaleLeases
     /// <summary>Adds a lease that ended before it expired in the store.</summary>
     /// <param name="hasHolds">Whether the lease must stay if another activation has changed its holds.</param>
     /// <param name="knownHolds">See <see cref="StoreEffect.KnownHolds"/>.</param>
-    /// <param name="mayLackHolders">See <see cref="Entry.MayLackHolders"/>.</param>
-    public void Add(in Lease lease, bool isOursToRemove, bool hasHolds, RequestId[]? knownHolds, bool mayLackHolders)
+    /// <param name="mustFollowRestore">See <see cref="Entry.MustFollowRestore"/>.</param>
+    public void Add(
+        in Lease lease, bool isOursToRemove, bool hasHolds, RequestId[]? knownHolds, bool mustFollowRestore)
     {
         var epoch = hasHolds ? lease.Epoch : Epoch.None;
         var entry = isOursToRemove
@@ -34,7 +35,7 @@ internal struct StaleLeases
                 UnsharedEpoch = lease.UnsharedEpoch == Epoch.None ? epoch : lease.UnsharedEpoch,
             }
             : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch);
-        Add(entry with { KnownHolds = knownHolds, MayLackHolders = mayLackHolders });
+        Add(entry with { KnownHolds = knownHolds, MustFollowRestore = mustFollowRestore });
         if (lease.IsShortening && isOursToRemove)
         {
             // Both ids are this process's own, and a failed extension may have prolonged either.
@@ -43,7 +44,8 @@ internal struct StaleLeases
         else if (!lease.Former.IsNone)
         {
             var formerEpoch = lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade;
-            Add(new(lease.Former, lease.Deadline, Guarded: true, formerEpoch) { MayLackHolders = mayLackHolders });
+            var former = new Entry(lease.Former, lease.Deadline, Guarded: true, formerEpoch);
+            Add(former with { MustFollowRestore = mustFollowRestore });
         }
     }
 
@@ -152,9 +154,9 @@ internal struct StaleLeases
         /// <summary>See <see cref="StoreEffect.KnownHolds"/>.</summary>
         public RequestId[]? KnownHolds { get; init; }
 
-        /// <summary>Whether its holders were read from the store, which may have lost one. The removal must then not
-        /// precede the restore by the former owner.</summary>
-        public bool MayLackHolders { get; init; }
+        /// <summary>Whether its removal must not precede a restore by the former owner, because its holders were read
+        /// from the store, which may have lost one.</summary>
+        public bool MustFollowRestore { get; init; }
 
         public StoreEffect Removal(TimeSpan now) => new()
         {
@@ -164,7 +166,7 @@ internal struct StaleLeases
             OldEpoch = Epoch.Tokens,
             UnsharedEpoch = UnsharedEpoch.Tokens,
             KnownHolds = KnownHolds,
-            MustExist = MayLackHolders,
+            MustExist = MustFollowRestore,
         };
     }
 }

@@ -124,8 +124,8 @@ internal sealed class LockGrainServices : IDisposable
 
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
-    /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. A silo that is alone
-    /// ignores it, so that a wrong clock costs its callers nothing, unless the caller of a try-acquire may be gone.
+    /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. At a silo that is
+    /// alone, it matters only for a try-acquire whose caller may be gone, so a wrong clock costs other calls nothing.
     /// </summary>
     public CallArrival? ArrivalOf(AcquireCall call) => SharesKeys || (call.Wait == TimeSpan.Zero && MayBeGone(call))
         ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
