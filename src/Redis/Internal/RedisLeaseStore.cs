@@ -453,22 +453,8 @@ internal sealed class RedisLeaseStore
     /// <summary>Restores a lease during a grace period, while no new leases are written.</summary>
     private async ValueTask<StoreReply> ReclaimAsync(LockKey key, StoreEffect effect)
     {
-        var putBack = await _master.RunAsync(Reclaim(effect, MissingLeasePolicy.PutBack), Timeout)
-            .ConfigureAwait(false);
-        var reply = Reply(putBack);
-        if (reply.Outcome != StoreOutcome.Refused || putBack.Answer == MasterResultCode.MayBeEvicted)
-        {
-            return reply;
-        }
-
-        // The lease expired early, unless Redis has a later one: the replica's clock is ahead, or it missed renewals.
-        if (reply.Refusal.Kind == StoreRefusalKind.Absent)
-        {
-            var placed = await PutAsync(effect, MissingLeasePolicy.Place).ConfigureAwait(false);
-            return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? reply : placed;
-        }
-
-        if (reply.Refusal.Kind != StoreRefusalKind.HeldByOther)
+        var reply = await RestoreAsync().ConfigureAwait(false);
+        if (!IsHeldByOther(reply))
         {
             return reply;
         }
@@ -482,7 +468,7 @@ internal sealed class RedisLeaseStore
         // The lease that was in the way has just expired, or its process has repeated the release.
         if (state.Held.Length == 0)
         {
-            return await PutAsync(effect, MissingLeasePolicy.PutBack).ConfigureAwait(false);
+            return await RestoreAsync().ConfigureAwait(false);
         }
 
         // A lagging replica may still have another process's lease. If its token is lower, it ended before this one.
@@ -500,6 +486,20 @@ internal sealed class RedisLeaseStore
             false => reply,
             null => UnansweredProbe,
         };
+
+        async ValueTask<StoreReply> RestoreAsync()
+        {
+            var putBack = await _master.RunAsync(Reclaim(effect, MissingLeasePolicy.PutBack), Timeout)
+                .ConfigureAwait(false);
+            if (putBack.Answer != MasterResultCode.Absent)
+            {
+                return Reply(putBack);
+            }
+
+            // It expired early, unless Redis has a later lease: the replica's clock is ahead, or it missed renewals.
+            var placed = await PutAsync(effect, MissingLeasePolicy.Place).ConfigureAwait(false);
+            return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? Reply(putBack) : placed;
+        }
 
         ValueTask<StoreReply> PutAsync(StoreEffect lease, MissingLeasePolicy ifMissing) =>
             ChangeAsync(Reclaim(lease, ifMissing));

@@ -163,12 +163,16 @@ public sealed class DataLossTests : OneRedisTestBase
     }
 
     /// <summary>The process that released the older lease repeats that release after a failover.</summary>
-    [RedisFact]
-    public async Task Restore_WhileTheOlderLeaseInItsWayIsRemoved_Succeeds()
+    /// <param name="counter">The fencing counter of the older lease, which an outdated restore may have raised.</param>
+    [RedisTheory]
+    [InlineData("1001")]
+    [InlineData("5000")]
+    public async Task Restore_WhileTheOlderLeaseInItsWayIsRemoved_Succeeds(string counter)
     {
         var lease = LeaseWrites.Of(2) with { Verb = StoreVerb.Extend };
         var store = await StoreWithAnOlderLeaseAsync(onRead: () =>
         {
+            Plain.StringSetRange($"{{{Lock}}}:fence", 0, counter, CommandFlags.FireAndForget);
             Plain.KeyDelete(Lock, CommandFlags.FireAndForget);
             return null;
         });
