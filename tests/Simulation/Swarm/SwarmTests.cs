@@ -55,6 +55,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "24008345 --only GrainCallers,Readers,Permits,NestedScopes,MinHold,Caching,Cancellations,SecondSilo,"
         + "StoreStalls,AnyActivation,CoincidingFaults,SingleRedis")]
+    [InlineData(
+        "24400423 --only Readers,NestedScopes,Handoffs,SecondSilo,ThirdSilo,StoreCuts,RepeatedMessages,AnyActivation,"
+        + "SameClaimIds")]
     [InlineData("29862261 --only RepeatedMessages")]
     [InlineData("29883804 --only Permits,Caching,RepeatedMessages")]
     [InlineData(
