@@ -16,9 +16,11 @@ internal struct LeaseUpgrader()
             : null;
 
     /// <summary>Whether an upgrade must wait until this activation has claimed the lease in the store. Until then
-    /// another activation may undo the upgrade, or admit readers.</summary>
+    /// another activation may undo the upgrade, or admit readers. It also waits for a failed extension to be repeated,
+    /// because a store may accept the upgrade of a lease that has ended once its token is high enough.</summary>
     public static bool NeedsExtension(in WaiterQueue queue, in Lease lease) =>
-        queue.First is { IsUpgrade: true } && (lease.IsUnclaimed || !lease.Former.IsNone);
+        queue.First is { IsUpgrade: true }
+        && (lease.IsUnclaimed || !lease.Former.IsNone || lease.UncertainFence is not null);
 
     /// <summary>The lowest token that an upgrade can have. Every activation gives the writer the same lease id, so only
     /// a higher fencing counter prevents a rollback from undoing an upgrade that another activation has granted.
