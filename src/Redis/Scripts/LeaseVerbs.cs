@@ -123,7 +123,7 @@ internal static class LeaseVerbs
 
     /// <summary>Like <see cref="PassOn"/>, for a lease that another instance may count as held.</summary>
     public static readonly LeaseVerb Release = new(
-        "RELEASE", 'M', LockFenceAndWaitQueue, [Lease, Unshared, Channel, Epoch])
+        "RELEASE", 'M', LockFenceAndWaitQueue, [Lease, Unshared, Channel, Epoch, MostLeft])
     {
         Name = nameof(PassOn),
         Answers = PassOn.Answers,

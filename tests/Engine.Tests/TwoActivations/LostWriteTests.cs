@@ -42,6 +42,23 @@ public class LostWriteTests : GrainAndStandby
     }
 
     [Fact]
+    public void Lease_ThatIsResumedBetweenItsLoadAndItsRemoval_Stays()
+    {
+        var lease = Hold(Grain, Request(1));
+        var replica = Key.Store.Copy();
+        Release(Grain, lease, 1);
+        Key.GoBackTo(replica);
+        Grain.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);
+        Assert.True(Grain.Effect is { Verb: StoreVerb.Remove, OldEpoch: 0, UnsharedEpoch: StoreEffect.NoEpoch });
+        Pass(5);
+        Assert.Equal(AnswerKind.Renewed, Key.Ask(Standby, rig => rig.Resume(lease)));
+
+        Key.Run(Grain, static _ => []);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
+    [Fact]
     public void Grant_WhoseReplyIsHandledAfterTheReportOfItsLoss_IsRestored()
     {
         var replica = Key.Store.Copy();

@@ -17,6 +17,20 @@ public sealed partial class ScriptTests
     }
 
     [RedisFact]
+    public async Task Release_OfALeaseThatWasRenewedSinceItsLoad_LeavesItAndItsRecord()
+    {
+        await PlaceAsync(First);
+        var removal = StandbyRemovals.Of(First.Lease) with { OldEpoch = 0, OldLeftAtMost = First.Ttl };
+        await ExtendAsync(First with { Ttl = 2 * First.Ttl }, MissingLeasePolicy.Refuse);
+
+        Assert.Equal(MasterResultCode.HeldByOther, (await RunAsync(_commands.Release(Key, removal))).Answer);
+
+        Assert.Equal(FenceRecord.Of(First), await _plain.StringGetAsync("{lock:script}:fence"));
+        removal = removal with { OldLeftAtMost = 2 * First.Ttl };
+        Assert.Equal(MasterResultCode.Done, (await RunAsync(_commands.Release(Key, removal))).Answer);
+    }
+
+    [RedisFact]
     public async Task Extend_OnAMasterThatHasMissedARepeatedWrite_GivesItThatTokenAndEpoch()
     {
         await PlaceAsync(First);

@@ -95,7 +95,7 @@ public sealed partial class UncontendedScriptTests
         new('N', [name, $"{{{name}}}:line"], [lease, mostLeft, "channel"]);
 
     private static Call ReleaseByGrain(string name, string lease, int unshared, string epoch = "0") =>
-        new('M', [name, $"{{{name}}}:fence", $"{{{name}}}:line"], [lease, unshared, "channel", epoch]);
+        new('M', [name, $"{{{name}}}:fence", $"{{{name}}}:line"], [lease, unshared, "channel", epoch, -1]);
 
     private static Call AnyCall(Random random)
     {

@@ -100,6 +100,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         {
             [Arg.Lease] = ValueOf(effect.Lease),
             [Arg.Unshared] = effect.UnsharedEpoch,
+            [Arg.MostLeft] = LeftAtMost(effect.OldLeftAtMost),
             [Arg.Epoch] = EpochOf(effect.OldEpoch, effect.KnownHolds),
             [Arg.Channel] = queue?.Channel ?? RedisValue.EmptyString,
         };

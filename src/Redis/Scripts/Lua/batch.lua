@@ -14,7 +14,8 @@ for i = 1, #letters do
   elseif letter == PASS_ON.LETTER and PASS_ON.most_left(at) == ANY
       and try_release(PASS_ON.lease(at), KEYS[key], KEYS[key + 1]) then
     keys, values = PASS_ON.ARITY
-  elseif letter == RELEASE.LETTER and (RELEASE.epoch(at) == ANY_EPOCH or RELEASE.epoch(at) == RELEASE.unshared(at))
+  elseif letter == RELEASE.LETTER and RELEASE.most_left(at) == ANY
+      and (RELEASE.epoch(at) == ANY_EPOCH or RELEASE.epoch(at) == RELEASE.unshared(at))
       and try_release(RELEASE.lease(at), KEYS[key], KEYS[key + 2], KEYS[key + 1], RELEASE.unshared(at)) then
     keys, values = RELEASE.ARITY
   else

@@ -5,11 +5,14 @@
 -- so no renewal can restore it.
 -- unshared: the lease's epoch if no other instance counts it as held.
 -- channel: empty if there is no wait queue.
--- epoch: as for is_claimed().
-local function release(lock, fence, wait_queue, lease, unshared, channel, epoch)
+-- epoch, most_left: as for remove().
+local function release(lock, fence, wait_queue, lease, unshared, channel, epoch, most_left)
   local known, counter = read_fence(fence)
   local is_held = redis.pcall('GET', lock) == lease
-  if is_held and is_claimed(lock, lease, known, epoch) then return {HELD_BY_OTHER, redis.call('PTTL', lock), 0} end
+  local is_extended = most_left ~= ANY and redis.call('PTTL', lock) > tonumber(most_left)
+  if is_held and (is_extended or is_claimed(lock, lease, known, epoch)) then
+    return {HELD_BY_OTHER, redis.call('PTTL', lock), 0}
+  end
   if is_held and counter > 0 and (epoch_of(known) or tonumber(unshared)) ~= tonumber(unshared) then
     redis.call('SET', fence, string.format('%.0f', counter + 1), 'PX', math.max(1, redis.call('PTTL', fence)))
   end
