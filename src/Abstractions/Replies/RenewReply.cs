@@ -36,6 +36,10 @@ public readonly record struct RenewReply(
     /// grant if the lease was written again after an activation had loaded and reported it.</summary>
     internal FencingToken Token { get; init; }
 
+    /// <summary>Whether the lease is held as an upgradeable read lock. An upgrade keeps the lease id, so only this
+    /// tells a writer that the store has lost its upgrade. It is false if the service does not say.</summary>
+    internal bool IsUpgradeable { get; init; }
+
     /// <summary>Whether the renewal waited at a <c>RenewalGate</c>, and was never started. In a reply without this
     /// flag, only the cause says so.</summary>
     internal bool IsOverloaded { get => field || Cause == ReleasedMessages.RenewalOverload; init; }

@@ -42,8 +42,11 @@ public static class Replies
 
     internal static RenewReply ToRenew(in Answer answer) => answer.Kind switch
     {
-        AnswerKind.Renewed =>
-            new(RenewOutcome.Renewed, answer.ValidFor, answer.CountedFrom) { MayKeep = answer.MayKeep },
+        AnswerKind.Renewed => new(RenewOutcome.Renewed, answer.ValidFor, answer.CountedFrom)
+        {
+            MayKeep = answer.MayKeep,
+            IsUpgradeable = answer.IsUpgradeable,
+        },
         AnswerKind.Lost => new(RenewOutcome.Lost, Reason: answer.Reason),
         AnswerKind.Rejected => new(RenewOutcome.Rejected, Violation: answer.Violation),
         AnswerKind.Unavailable => new(RenewOutcome.Unavailable),

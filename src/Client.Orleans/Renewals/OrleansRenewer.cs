@@ -32,6 +32,7 @@ internal sealed class OrleansRenewer(OrleansTransport transport, TimeProvider ti
     {
         MayKeep = result.MayKeep,
         Token = new(result.Token),
+        IsUpgradeable = result.IsUpgradeable,
         IsOverloaded = result.Details is { IsOverloaded: true },
     };
 

@@ -51,6 +51,10 @@ public sealed record RenewResult
     [Id(9)]
     internal long Token { get; init; }
 
+    /// <inheritdoc cref="RenewReply.IsUpgradeable"/>
+    [Id(10)]
+    internal bool IsUpgradeable { get; init; }
+
     /// <summary>Whether another result has the same values in its public properties.</summary>
     /// <param name="other">The other result.</param>
     public bool Equals(RenewResult? other) => other is not null && PublicValues() == other.PublicValues();

@@ -44,6 +44,9 @@ public readonly record struct Answer
     /// <inheritdoc cref="LockGrant.NeedsProxyConfirm"/>
     internal bool NeedsProxyConfirm { get; init; }
 
+    /// <inheritdoc cref="RenewReply.IsUpgradeable"/>
+    internal bool IsUpgradeable { get; init; }
+
     /// <summary>Whether the client may cache the granted or renewed lease after its holder releases it.</summary>
     public bool MayKeep { get; init; }
 

@@ -25,6 +25,7 @@ internal static class DecisionExtensions
         this Decision decision,
         in RenewalRequest asked,
         Holder holder,
+        LockMode mode,
         int block,
         bool mayCache,
         LockLimits limits,
@@ -47,6 +48,7 @@ internal static class DecisionExtensions
                 holder.Grant.IsProvisional || isProvisional ? limits.ConfirmWindow : Never),
             Confirmed = !holder.Grant.AwaitsConfirmation && !isProvisional,
             NeedsProxyConfirm = isProvisional,
+            IsUpgradeable = mode == LockMode.Upgradeable,
             MayKeep = mayCache,
         });
 

@@ -96,6 +96,7 @@ internal static class GrainMessageMapper
             : default,
         MayKeep = reply.MayKeep,
         Token = reply.Token.Value,
+        IsUpgradeable = reply.IsUpgradeable,
         Reason = reply.Reason,
         Field = reply.Violation?.Field,
         Message = reply.Violation?.Message ?? reply.Cause,

@@ -20,6 +20,24 @@ public sealed class UpgradeableLockTests : IDisposable
 
     public void Dispose() => _client.Dispose();
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Writer_WhoseLeaseIsRenewedAsAReadLock_KeepsItOnlyIfTheRenewalCameFirst(bool cameFirst)
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        var beforeUpgrade = _clock.Monotonic();
+        Assert.True(await raises.TryUpgradeAsync().AsTask().Soon());
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        var sent = cameFirst ? beforeUpgrade : _clock.Monotonic();
+        var reply = new RenewReply(RenewOutcome.Renewed, TimeSpan.FromSeconds(30), sent) { IsUpgradeable = true };
+        _service.OnRenew = _ => new(reply);
+
+        await Record.ExceptionAsync(async () => await raises.RenewAsync());
+
+        Assert.Equal(cameFirst, raises.IsHeld);
+    }
+
     /// <summary>A service that took over knows a reader from its first renewal on.</summary>
     [Theory]
     [InlineData(false)]

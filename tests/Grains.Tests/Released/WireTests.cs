@@ -33,7 +33,7 @@ public sealed class WireTests
         ReleaseResult: 0 Outcome, 1 Reason, 2 HoldsLeft, 3 StaysHeldFor, 4 IsRepeated, 5 AwaitsStore, 6 IsIdempotent
         RenewCall: 0 Key, 1 LeaseId, 2 Ttl, 3 Context, 4 ValidFor, 5 IsForStandby
         RenewResult: 0 Outcome, 1 ValidFor, 2 Reason, 3 Field, 4 Message, 5 MayKeep, 6 WasFiltered, 7 Silo, 8 Details,
-          9 Token
+          9 Token, 10 IsUpgradeable
         SiloEvents: 0 Events, 1 Last, 2 Missed, 3 HasMore
         WaiterView: 0 Position, 1 Name, 2 WaitedFor, 3 WaitLeft, 4 Connected, 5 Mode,
           6 Permits

@@ -25,6 +25,8 @@ internal sealed class ReplaceableLockSilo : IAsyncDisposable
 
     public IGrainFactory Grains => CallerServices.GetRequiredService<IGrainFactory>();
 
+    public RedisServer Redis => _masters.Single();
+
     private IServiceProvider CallerServices => _cluster.Silos[0].ServiceProvider;
 
     public static RedisLeaseOptions OptionsFor(List<RedisServer> masters) => new()

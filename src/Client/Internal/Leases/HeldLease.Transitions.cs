@@ -209,6 +209,9 @@ internal sealed partial class HeldLease
 
             switch (reply.Outcome)
             {
+                case RenewOutcome.Renewed when ShowsLostUpgrade_NeedsLock(reply):
+                    Lose_NeedsLock(EndReason.Lost, now);
+                    return;
                 case RenewOutcome.Renewed:
                     _renewalFailure = null;
                     _schedule.MarkRenewed(reply, now, _runtime.Timer.Count);

@@ -3,6 +3,8 @@ namespace LockActors.Client;
 /// <summary>Upgrading a read lock to a write lock.</summary>
 internal sealed partial class HeldLease
 {
+    private TimeSpan _upgradedAt = TimeSpan.MinValue;
+
     public async ValueTask<bool> TryUpgradeAsync(
         int tenure, TimeSpan? wait, AmbientLocks flow, CancellationToken cancellationToken)
     {
@@ -82,11 +84,17 @@ internal sealed partial class HeldLease
             flow,
             cancellationToken);
 
+    /// <summary>Whether the service has renewed a read lock for the writer. The reply to a renewal from before the
+    /// upgrade does not count.</summary>
+    private bool ShowsLostUpgrade_NeedsLock(in RenewReply reply) =>
+        reply.IsUpgradeable && _options.Mode == LockMode.Exclusive && reply.CountedFrom > _upgradedAt;
+
     private void Raise(LockGrant grant)
     {
         lock (_gate)
         {
             _token = grant.Token;
+            _upgradedAt = Now();
             _options = _options with { Mode = LockMode.Exclusive };
             _schedule.MarkRenewed(
                 new RenewReply(RenewOutcome.Renewed, grant.ValidFor, grant.CountedFrom), Now(), _runtime.Timer.Count);

@@ -55,6 +55,12 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
                 : reply.Violation);
         }
 
+        if (reply.IsUpgradeable && saved.Mode == LockMode.Exclusive)
+        {
+            // The store has lost the upgrade, and other readers may share the lock.
+            return null;
+        }
+
         if (reply.Outcome == RenewOutcome.Lost)
         {
             if (MayHaveExpired(saved, reply.Reason) && _expiries.TryAdmit(out var others))
