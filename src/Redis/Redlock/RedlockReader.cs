@@ -99,10 +99,27 @@ internal sealed class RedlockReader(
         return new StoredState(IsKnown: true, lease, fence);
     }
 
+    /// <summary>The remaining time of a lease, which has a majority until the shortest of its longest votes expires.
+    /// A shared lease lasts at least as long as its latest journal says. The age of that journal is computed from this
+    /// time, so the time of a master that has missed the write would make valid holders look expired.</summary>
+    /// <param name="votes">The masters that have the lease under one id.</param>
+    public static TimeSpan TimeLeftOf(MasterState[] votes, int majority)
+    {
+        var left = votes.Select(static vote => vote.Left).OrderDescending().Take(majority).Last();
+        if (!LeaseId.TryParse(votes[0].Held, out var id) || !id.IsOfGroup)
+        {
+            return left;
+        }
+
+        var latest = votes.Max(vote => vote.JournalOf(id, vote.Left)?.Commit is { } commit
+            ? (commit.Version, Left: vote.Left < commit.Ttl ? vote.Left : commit.Ttl)
+            : default);
+        return latest.Left > left ? latest.Left : left;
+    }
+
     private static RestoredLease? Restore(MasterState[] votes, int majority)
     {
-        // The lease has a majority until the shortest of its longest votes expires.
-        var left = votes.Select(vote => vote.Left).OrderDescending().Take(majority).Last();
+        var left = TimeLeftOf(votes, majority);
         var leases = votes
             .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))
             .OfType<RestoredLease>()

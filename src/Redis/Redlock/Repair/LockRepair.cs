@@ -89,7 +89,7 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
             return RepairOutcome.Incomplete;
         }
 
-        var left = votes.Select(static vote => vote.Left).OrderDescending().ElementAt(Majority - 1);
+        var left = RedlockReader.TimeLeftOf(votes, Majority);
         var journal = JournalReading.Merge(journals);
         var copy = commands.Repair(missed.Key, lease, seen, latest with { Left = left }, journal);
         var reply = await target.Master.RunAsync(copy, timeout).ConfigureAwait(false);
