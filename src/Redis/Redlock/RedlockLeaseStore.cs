@@ -278,7 +278,7 @@ internal sealed class RedlockLeaseStore
         if (!won && effect.OldEpoch != 0 && round.HasMetOtherLease)
         {
             // Another activation may have changed the holds of the scope, which only a load can show.
-            await _cleanup.RunAsync(written, key, effect, timeout).ConfigureAwait(false);
+            await WithdrawNewVotesAsync(written, key, effect, timeout).ConfigureAwait(false);
             return StoreReply.Refused(StoreRefusalKind.HeldByOther);
         }
 
@@ -299,8 +299,29 @@ internal sealed class RedlockLeaseStore
         // The cleanup names the fencing counter, which another activation has raised if it claimed the lease.
         var counter = round.Read(static quorum => quorum.HighestFence);
         var undone = effect.Journal is not null && counter > effect.Fence ? effect with { Fence = counter } : effect;
-        await _cleanup.RunAsync(written, key, undone, timeout).ConfigureAwait(false);
+        await WithdrawNewVotesAsync(written, key, undone, timeout).ConfigureAwait(false);
         return StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence));
+    }
+
+    /// <summary>Removes the votes that a refused extension has written, unless another activation has only changed the
+    /// lease. A renewal may count those votes before their removal arrives, and after a failed claim no id of the lease
+    /// may have a majority without them.</summary>
+    private async Task WithdrawNewVotesAsync(RedisMaster[] written, LockKey key, StoreEffect effect, TimeSpan timeout)
+    {
+        if (effect.IsJoinable && written.Length > 0 && _masters.Length - written.Length >= Majority)
+        {
+            var load = _commands.Load(key);
+            var others = await Task.WhenAll(
+                _masters.Except(written).Select(master => master.LoadAsync(load, timeout).AsTask()))
+                .ConfigureAwait(false);
+            if (others.Count(state => state?.HasUnderAnyId(effect.Lease) != false) >= Majority
+                && others.Count(state => state?.Held == effect.Lease.Reveal()) + written.Length >= Majority)
+            {
+                return;
+            }
+        }
+
+        await _cleanup.RunAsync(written, key, effect, timeout).ConfigureAwait(false);
     }
 
     /// <summary>Checks that a majority still has the lease, without changing it.</summary>
