@@ -91,7 +91,7 @@ internal sealed class RedlockReader(
 
         var fence = states.Max(state => FenceRecord.TokenOf(state.Fence));
         var lease = states.Where(state => state.Held.Length > 0)
-            .GroupBy(state => state.Held)
+            .GroupBy(state => IdentityOf(state.Held))
             .Where(votes => votes.Count() + masterCount - states.Count >= majority)
             .OrderByDescending(votes => votes.Count())
             .Select(votes => Restore([.. votes], majority))
@@ -117,8 +117,14 @@ internal sealed class RedlockReader(
         return latest.Left > left ? latest.Left : left;
     }
 
-    private static RestoredLease? Restore(MasterState[] votes, int majority)
+    /// <summary>The part of a lock's value that stays when a shared lease is claimed.</summary>
+    private static string IdentityOf(string held) =>
+        LeaseId.TryParse(held, out var lease) && lease.IsOfGroup ? held[..FenceRecord.IdentityDigits] : held;
+
+    /// <param name="underAnyId">The masters that have the lease. A claim may have reached only some of them.</param>
+    private static RestoredLease? Restore(MasterState[] underAnyId, int majority)
     {
+        MasterState[] votes = [.. underAnyId.GroupBy(static vote => vote.Held).MaxBy(static same => same.Count())!];
         var left = TimeLeftOf(votes, majority);
         var leases = votes
             .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))
@@ -138,14 +144,17 @@ internal sealed class RedlockReader(
         // Any two majorities share a master, so the latest journal has every write that a holder was told of.
         var journals = votes.Select(vote => vote.JournalOf(id, vote.Left)).OfType<StoredJournal>()
             .OrderBy(static journal => journal.Commit.Version).ToArray();
+
+        // If no id is known to have a majority, the journal under another one may list further holders.
+        var mayLackHolders = votes.Length < majority && votes.Length < underAnyId.Length;
         return found with
         {
             Lease = id,
             Token = isOfScope ? leases.Max(static lease => lease.Token) : found.Token,
             IsReentered = leases.Any(static lease => lease.IsReentered),
-            Journal = journals is [.., var latest]
-                ? latest with { Text = ScopeJournal.Merge([.. journals.Select(static journal => journal.Text)]) }
-                : null,
+            Journal = journals is not [.., var latest] ? null
+                : mayLackHolders ? StoredJournal.WithoutHolders(latest.Commit, left)
+                : latest with { Text = ScopeJournal.Merge([.. journals.Select(static journal => journal.Text)]) },
         };
     }
 }

@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.TestKit;
 using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 
@@ -60,8 +61,56 @@ public sealed class RedlockJournalTests
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(key.Activate(), holder));
     }
 
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Holder_WhileAFailedClaimMayHaveAMajority_IsNotLost(bool hasOwnerCrashed)
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var one = await TakeAsync(key.Activate(), Permit(2));
+        await UntilAllAgreeAsync(key, one);
+
+        // The claim that fails skips more versions.
+        var (loser, owner) = (key.Activate(claim: (100 << 16) + 1), key.Activate(claim: (50 << 16) + 2));
+        await ClaimOnOneMasterAsync(key, loser, one, master: 0);
+        var two = await TakeAsync(owner, Permit(2));
+
+        await FailAsync(key, 2);
+
+        // A call about an unknown lease loads the key.
+        var next = hasOwnerCrashed ? key.Activate() : owner;
+        await next.ReleaseAsync(LeaseId.New());
+        Assert.NotEqual(RenewOutcome.Lost, await RenewAsync(next, two));
+        await FailAsync(key);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, two));
+    }
+
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Holder_OnABareMajorityThatAFailedClaimHasSplit_IsRenewed(bool hasOwnerCrashed)
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var owner = key.Activate();
+        var holder = await TakeAsync(owner, Permit(2));
+        await UntilAllAgreeAsync(key, holder);
+        await key.Masters[2].AskAsync("FLUSHALL");
+
+        await ClaimOnOneMasterAsync(key, key.Activate(), holder, master: 0);
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(hasOwnerCrashed ? key.Activate() : owner, holder));
+    }
+
     private static LockRequest RequestFor(LockMode mode) =>
         mode == LockMode.Semaphore ? Permit(2) : new() { Id = RequestId.New(), Mode = mode, Ttl = Ttl };
+
+    private static async Task ClaimOnOneMasterAsync(ActorsOnOneStore key, LockActor actor, LeaseId holder, int master)
+    {
+        await actor.LoadAsync();
+        await FailAsync(key, [.. Enumerable.Range(0, key.Masters.Count).Except([master])]);
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(actor, holder));
+        await FailAsync(key);
+    }
 
     /// <summary>Makes these masters fail every script, and lets the others run them.</summary>
     private static Task FailAsync(ActorsOnOneStore key, params int[] failing) => Task.WhenAll(key.Masters.Select(
