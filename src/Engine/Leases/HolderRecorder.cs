@@ -216,6 +216,9 @@ internal sealed class HolderRecorder
         _journal = null;
         _own = (placing.Lease, FirstVersion: 0);
         var commit = new JournalCommit(now, placing.Ttl, placing.Limit, default, placing.Lease, ++_version);
+
+        // The lease may replace an earlier write of its waiter, which differs only in the id's last digits.
+        _formerVersion = _version;
         return Append([first.ToRecord(placing.Lease, placing.Token, now)], [], commit);
     }
 

@@ -29,9 +29,7 @@ internal static class JournalArguments
                 lease,
                 lease[..(command.Places ? ServiceDigits : GroupDigits)],
                 effect.Old.IsNone ? RedisValue.EmptyString : effect.Old.Reveal(),
-
-                // A new lease may replace an earlier write of its waiter, which has the same journal key.
-                command.Places ? journal.Version : journal.FormerVersion,
+                journal.FormerVersion,
                 journal.FirstVersion,
                 journal.Version,
                 effect.Batch?.Journal?.Latest[journal.Latest.Length..] ?? RedisValue.EmptyString,
