@@ -13,6 +13,10 @@ public sealed record RenewAnswer
     /// sent the request.</summary>
     public long? ValidMs { get; init; }
 
+    /// <summary>True when the lease was renewed as an upgradeable read lock; otherwise omitted. If you have upgraded it
+    /// before this request, the store has lost the upgrade, and you must treat the lock as lost.</summary>
+    public bool? Upgradeable { get; init; }
+
     /// <summary>How the lease ended, when lost and known.</summary>
     public string? Reason { get; init; }
 
@@ -44,6 +48,7 @@ public sealed record RenewAnswer
         {
             Status = WireStatus.Renewed,
             ValidMs = WireDurations.Floor(Drift.Remaining(reply.CountedFrom, reply.ValidFor, now)),
+            Upgradeable = reply.IsUpgradeable ? true : null,
         },
         RenewOutcome.Lost => new() { Status = WireStatus.Lost, Reason = WireEnumNames.Of(reply.Reason) },
         RenewOutcome.Rejected => new()
@@ -67,7 +72,8 @@ public sealed record RenewAnswer
     /// <param name="sent">The time on this process's monotonic clock before the request was sent.</param>
     public RenewReply ToReply(TimeSpan sent) => Status switch
     {
-        WireStatus.Renewed when ValidMs is not null => new(RenewOutcome.Renewed, WireDurations.Read(ValidMs), sent),
+        WireStatus.Renewed when ValidMs is not null =>
+            new(RenewOutcome.Renewed, WireDurations.Read(ValidMs), sent) { IsUpgradeable = Upgradeable == true },
         WireStatus.Lost => new(RenewOutcome.Lost, Reason: WireEnumNames.ReasonOf(Reason)),
         WireStatus.Rejected when Field is not null =>
             new(RenewOutcome.Rejected, Violation: LimitViolation.OfResponse(Field, Detail, MinTtlMs, MaxTtlMs)),
