@@ -233,6 +233,7 @@ internal struct Lease
         return Verification() with
         {
             Shortens = IsShortening,
+            IsGrantedExclusive = IsGrantedHere && !Id.IsOfGroup,
 
             // A shortening replaces this process's own id, so any extra time is from one of its own failed extensions.
             // A claim is guarded by the version of the journal.

@@ -32,6 +32,10 @@ public readonly partial record struct StoreEffect
     /// have failed over must find that out before it replies.</summary>
     internal bool ServesGrant { get; init; }
 
+    /// <summary>Whether an extension is that of an exclusive lease which its writer has granted. If that is an upgrade,
+    /// a store that still has the read lock has lost it, because no other activation can have undone it.</summary>
+    internal bool IsGrantedExclusive { get; init; }
+
     /// <summary>Whether the lease can take further holders: readers, permits or the holds of a scope.</summary>
     internal bool IsJoinable => Lease.IsOfGroup || !ReentrancyScope.IsNone;
 

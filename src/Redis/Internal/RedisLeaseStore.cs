@@ -479,10 +479,10 @@ internal sealed class RedisLeaseStore
             return reply;
         }
 
+        var policy = effect.IsGrantedExclusive ? MissingLeasePolicy.PutBackGranted : MissingLeasePolicy.PutBack;
         return await IsInGracePeriodAsync(key).ConfigureAwait(false) switch
         {
-            true => await PutAsync(effect with { LastEnded = older.Lease }, MissingLeasePolicy.PutBack)
-                .ConfigureAwait(false),
+            true => await PutAsync(effect with { LastEnded = older.Lease }, policy).ConfigureAwait(false),
             false => reply,
             null => UnansweredProbe,
         };

@@ -36,6 +36,7 @@ internal static partial class LuaMacros
         // A script receives all its arguments as strings.
         ["REFUSE"] = Quoted((int)MissingLeasePolicy.Refuse),
         ["PUT_BACK"] = Quoted((int)MissingLeasePolicy.PutBack),
+        ["PUT_BACK_GRANTED"] = Quoted((int)MissingLeasePolicy.PutBackGranted),
         ["ANY"] = Quoted(VerbArguments.Any),
         ["ANY_EPOCH"] = Quoted(VerbArguments.AnyEpoch),
         ["NO_WAIT"] = Quoted(VerbArguments.NoWait),

@@ -8,6 +8,24 @@ public sealed class UndoneUpgradeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void Extension_OfAnUpgrade_RulesOutThatItWasUndoneOnlyWhereItWasGranted(bool isAtGranter)
+    {
+        var granter = _key.Start();
+        var reader = _key.Run(granter, static rig => rig.Acquire(1, mode: LockMode.Upgradeable))
+            .Only(AnswerKind.Granted);
+        _key.Run(granter, rig => rig.Upgrade(reader, 2)).Only(AnswerKind.Granted);
+        var other = _key.Start();
+        other.Load(_key.Store.Load(_key.Now).Lease, _key.Store.Fence);
+        var renewing = isAtGranter ? granter : other;
+
+        renewing.Renew(reader.Lease);
+
+        Assert.Equal((StoreVerb.Extend, isAtGranter), (renewing.Effect.Verb, renewing.Effect.IsGrantedExclusive));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Upgrade_AfterALoadHasFoundTheReadLock_IsNotRejected(bool hasJournals)
     {
         var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals);

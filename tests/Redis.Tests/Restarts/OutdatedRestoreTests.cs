@@ -66,8 +66,13 @@ public sealed class OutdatedRestoreTests
         Assert.Equal(RenewOutcome.Lost, (await grain.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
     }
 
-    [RedisFact]
-    public async Task Restore_OfAnUpgradeThatWasUndone_DoesNotReplaceItsReadLease()
+    /// <param name="raisedBy">How far the counter is above the upgrade's token: by 0 after the upgrade was undone, and
+    /// by 1 after a claim of the read lease.</param>
+    [RedisTheory]
+    [InlineData(false, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 1)]
+    public async Task Restore_OfAnUpgrade_ReplacesItsReadLeaseOnlyIfItCannotHaveBeenUndone(bool isGranted, int raisedBy)
     {
         await using var rig = await RedisRig.StartAsync();
         var store = Store(rig);
@@ -82,11 +87,14 @@ public sealed class OutdatedRestoreTests
             Token = new(reader.Token.Value + 1),
         };
         var readers = (await store.LoadAsync(Key)).Lease!.Lease;
-        var undoing = upgrade with { Lease = readers, Token = reader.Token, Fence = upgrade.Token };
+        var counter = new FencingToken(upgrade.Token.Value + raisedBy);
+        var undoing = upgrade with { Lease = readers, Token = reader.Token, Fence = counter };
         Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync(Key, undoing)).Outcome);
 
-        Assert.Equal(StoreOutcome.Refused, (await store.ExtendAsync(Key, upgrade)).Outcome);
-        Assert.Equal(readers, (await store.LoadAsync(Key)).Lease?.Lease);
+        var reply = await store.ExtendAsync(Key, upgrade with { IsGrantedExclusive = isGranted });
+
+        Assert.Equal(isGranted ? StoreOutcome.Done : StoreOutcome.Refused, reply.Outcome);
+        Assert.Equal(isGranted ? upgrade.Lease : readers, (await store.LoadAsync(Key)).Lease?.Lease);
     }
 
     [RedisTheory]

@@ -140,8 +140,17 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
         };
     }
 
-    private StoreReply Write(SimLeaseStore stored, in StoreEffect effect, bool reclaims) =>
-        reclaims ? stored.ExtendInGracePeriod(effect, Now) : stored.Apply(effect, Now);
+    /// <summary>The script of a single Redis also replaces a lease that is missing.</summary>
+    private StoreReply Write(SimLeaseStore stored, in StoreEffect effect, bool reclaims)
+    {
+        if (reclaims)
+        {
+            return stored.ExtendInGracePeriod(effect, Now);
+        }
+
+        var places = CountsPermits && effect.Verb == StoreVerb.Replace && stored.LeaseAt(Now).IsNone;
+        return stored.Apply(places ? effect with { Verb = StoreVerb.Place } : effect, Now);
+    }
 
     /// <summary>Writes a semaphore's lease with the permits of its whole batch, or in a grace period with the permits
     /// in use. It records the batch only with the tokens that the write has proposed.</summary>

@@ -53,7 +53,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             var found = _redis[key].Load(_redis.Now);
             var isOlder = found.Lease?.Token < effect.Token
                 && !(effect.Lease.IsOfGroup && found.Lease.Lease.IsSameGroup(effect.Lease))
-                && (found.Lease.Lease.IsOfGroup || found.Fence < effect.Token);
+                && (found.Fence < effect.Token || (found.Lease.Lease.IsOfGroup && !MayBeUndoneUpgrade(effect, found)));
             reclaims = Reclaims(effect);
             if (isOlder && reclaims)
             {
@@ -99,6 +99,9 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
 
     public async ValueTask<bool> ReachesAsync(string serverId) =>
         await ProbeAsync() && RestartProbeResult.ServerIdOf(_grace.Marker) == serverId;
+
+    private static bool MayBeUndoneUpgrade(in StoreEffect effect, in StoredState found) =>
+        !effect.IsGrantedExclusive && effect.Lease.IsIn(found.Lease!.Lease);
 
     private bool Reclaims(in StoreEffect effect) =>
         _grace.Left() > TimeSpan.Zero && effect is { Ttl.Ticks: > 0, MustExist: false };

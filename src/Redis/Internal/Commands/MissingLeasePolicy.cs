@@ -14,4 +14,8 @@ internal enum MissingLeasePolicy
     /// <summary>Restores the lease if the fencing counter is below its token, which shows that Redis lost it. A lease
     /// that was removed leaves its token in the counter.</summary>
     PutBack = 2,
+
+    /// <summary>Like <see cref="PutBack"/>, for a lease that its writer has granted. If that is an upgrade, no other
+    /// activation has undone it, so it replaces its read lock whatever the counter is.</summary>
+    PutBackGranted = 3,
 }

@@ -112,8 +112,9 @@ local function lease_verbs()
     end
 
     -- The lock has another value. Only a lease that is put back replaces one, and only one that is known to have ended.
-    local puts_back = if_missing == PUT_BACK
-    if held and puts_back and shared_verbs().drop_ended(lock, fence, text, old) then
+    local is_granted = if_missing == PUT_BACK_GRANTED
+    local puts_back = is_granted or if_missing == PUT_BACK
+    if held and puts_back and shared_verbs().drop_ended(lock, fence, text, old, is_granted) then
       held, known, counter = false, read_fence(fence)
     end
     if held and not (puts_back and held == old) then return {HELD_BY_OTHER, redis.call('PTTL', lock), counter} end

@@ -164,12 +164,13 @@ function shared_verbs()
   -- old: a lease that is known to have ended before it, or empty. A process may have restored that from outdated
   --   memory, and raised its counter since. So only its first token counts, and its fence goes too. The counter
   --   decides only for an upgrade of that very lease, because it shows whether the upgrade was undone.
-  function verbs.drop_ended(lock, fence, text, old)
+  -- is_granted: whether the caller has granted the lease, so that it is no upgrade that was undone.
+  function verbs.drop_ended(lock, fence, text, old, is_granted)
     local held = old ~= '' and redis.pcall('GET', lock)
     if is_shared_value(held) and string.find(held, old, 1, true) then
       local record, counter = read_fence(fence)
       local is_upgrade = string.sub(old, 1, 16) == string.sub(string.match(text, RECORD_LEASE), 1, 16)
-      if (not is_upgrade and first_token(record) or counter) < first_token(text) then
+      if ((is_granted or not is_upgrade) and first_token(record) or counter) < first_token(text) then
         redis.call('DEL', fence)
         return redis.call('DEL', lock)
       end
