@@ -112,7 +112,7 @@ public sealed class RedlockJournalTests
         await FailAsync(key);
     }
 
-    /// <summary>Makes these masters fail every script, and lets the others run them.</summary>
+    /// <summary>Makes these masters fail every script, and lets the remaining ones run scripts.</summary>
     private static Task FailAsync(ActorsOnOneStore key, params int[] failing) => Task.WhenAll(key.Masters.Select(
         (master, at) => master.AskAsync($"ACL SETUSER default {(failing.Contains(at) ? "-evalsha -eval" : "+@all")}")));
 

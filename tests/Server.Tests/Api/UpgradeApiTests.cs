@@ -1,4 +1,6 @@
 using System.Text.Json;
+using LockActors.Actors;
+using LockActors.TestKit;
 using LockActors.Wire;
 
 namespace LockActors.Server.Tests;
@@ -8,7 +10,8 @@ public sealed class UpgradeApiTests
     [Fact]
     public async Task Renewal_OfAnUpgradeableLock_SaysSoUntilItIsUpgraded()
     {
-        await using var server = await RunningServer.StartAsync();
+        using var service = new LocalLockService(time: new SimClock());
+        await using var server = await RunningServer.StartAsync(service);
         var granted = await PostAsync(server, "acquire", """{"mode":"upgradeable"}""");
         var lease = JsonSerializer.Deserialize(granted, WireJson.Default.AcquireAnswer)!.LeaseId;
         var renewal = $$"""{"leaseId":"{{lease}}"}""";
