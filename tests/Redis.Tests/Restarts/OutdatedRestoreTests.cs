@@ -91,7 +91,7 @@ public sealed class OutdatedRestoreTests
         var undoing = upgrade with { Lease = readers, Token = reader.Token, Fence = counter };
         Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync(Key, undoing)).Outcome);
 
-        var reply = await store.ExtendAsync(Key, upgrade with { IsGrantedExclusive = isGranted });
+        var reply = await store.ExtendAsync(Key, isGranted ? GrantedExtensions.Of(upgrade) : upgrade);
 
         Assert.Equal(isGranted ? StoreOutcome.Done : StoreOutcome.Refused, reply.Outcome);
         Assert.Equal(isGranted ? upgrade.Lease : readers, (await store.LoadAsync(Key)).Lease?.Lease);
