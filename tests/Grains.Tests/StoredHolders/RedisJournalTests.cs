@@ -35,6 +35,25 @@ public sealed class RedisJournalTests
         Assert.True((await key.Activate().ReleaseAsync(two)).StaysHeldFor > TimeSpan.Zero);
     }
 
+    [RedisFact]
+    public async Task Permit_WhoseKeyIsForbiddenAndThatIsRenewedAfterALoad_IsCountedByTheClaim()
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        await key.Masters[0].AskAsync("ACL SETUSER default resetkeys ~lock:* ~*:fence ~*:line ~{lock:}*");
+        var first = key.Activate();
+        var one = await TakeAsync(first, Permit(2) with { Ttl = Ttl / 5 });
+        var two = await TakeAsync(first, Permit(2) with { Ttl = Ttl / 5 });
+        var next = key.Activate();
+        Assert.True(await next.LoadAsync());
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(first, one));
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, two));
+
+        ((SimClock)key.LastTable.Time).Advance(Ttl / 2);
+
+        Assert.Equal(LockOutcome.Busy, (await next.AcquireAsync(Permit(2))).Outcome);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, one));
+    }
+
     [RedisTheory]
     [InlineData(StoreKind.Redis)]
     [InlineData(StoreKind.Redlock)]

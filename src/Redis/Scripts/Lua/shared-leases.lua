@@ -280,7 +280,9 @@ function shared_verbs()
     local own = find(all, lease)
     if not own and former ~= '' then
       own = find(all, former)
-      if own and all[2] and tonumber(ttl) > CHECK_ONLY_TTL and all[own][2] - now > tonumber(most_left) then
+      -- A single read lease is stored as its id, so extend() in renewals.lua checks it.
+      local is_listed = own and (all[2] or stored_limit > 0)
+      if is_listed and tonumber(ttl) > CHECK_ONLY_TTL and all[own][2] - now > tonumber(most_left) then
         return {HELD_BY_OTHER, all[own][2] - now, 0}
       end
     end
