@@ -102,6 +102,24 @@ public sealed class RedisJournalTests
         Assert.EndsWith("0", await key.Masters[0].AskAsync($"EXISTS {KeyOf(one)}"), StringComparison.Ordinal);
     }
 
+    /// <summary>The lease of another cluster keeps the lock's first token, so both leases have the same one.</summary>
+    [RedisTheory]
+    [InlineData(LockMode.Semaphore)]
+    [InlineData(LockMode.Shared)]
+    public async Task Lease_ThatAStandbyHasEnded_IsNotRestoredBesideItsSuccessor(LockMode mode)
+    {
+        await using var key = await StartAsync(StoreKind.Redis);
+        var request = mode == LockMode.Semaphore ? Permit(3) : RequestFor(mode);
+        await TakeAsync(key.Activate(service: 2), request);
+        var (grain, standby) = (key.Activate(), key.Activate());
+        var ended = await TakeAsync(grain, request with { Id = RequestId.New() });
+        Assert.Equal(ReleaseOutcome.Released, (await standby.ReleaseAsync(ended)).Outcome);
+        var held = await TakeAsync(standby, request with { Id = RequestId.New() });
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(grain, held));
+        Assert.Equal(RenewOutcome.Lost, await RenewAsync(grain, ended));
+    }
+
     [RedisTheory]
     [InlineData(LockMode.Semaphore)]
     [InlineData(LockMode.Shared)]

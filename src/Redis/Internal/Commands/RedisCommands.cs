@@ -148,7 +148,7 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         arguments[Arg.Channel] = queue.Channel;
         arguments[Arg.Limit] = LimitOf(effect);
         arguments[Arg.Quotas] = Quotas(effect);
-        arguments[Arg.InUse] = isReclaim ? effect.PermitsInUse : 0;
+        arguments[Arg.InUse] = isReclaim ? effect.PermitsInUse : VerbArguments.Any;
         arguments[Arg.Shortens] = effect.Shortens ? 1 : 0;
         arguments[Arg.HoldersLimit] = effect.HoldersLimit;
         return Extending(key, effect, ifMissing, arguments);

@@ -78,6 +78,13 @@ function shared_verbs()
     end
   end
 
+  -- Whether the lock has a lease of the same lock service as an id, other than one that is known to have ended.
+  local function has_lease_of_service(all, id, ended)
+    for _, each in ipairs(all) do
+      if each[1] ~= ended and string.sub(each[1], 1, 8) == string.sub(id, 1, 8) then return true end
+    end
+  end
+
   -- Stores the leases and returns the key's TTL, or deletes the lock if there are none.
   local function write(lock, all, now, limit)
     if not all[1] then redis.call('DEL', lock) return end
@@ -263,11 +270,12 @@ function shared_verbs()
 
   -- Extends a shared lease like extend() in renewals.lua, and reports whether other processes are waiting. Guarantees:
   -- it changes no other service's lease, and it grants no further permit beyond the limit. A lost lease is restored
-  -- only beside leases with the same first token.
+  -- only beside leases with the same first token. Outside a grace period, it is not restored beside another lease of
+  -- its own service, which may be its successor.
   -- A second result of true says that the lease has its last quota, and the very tokens up to last.
   -- quotas: those that this service wants, or 0 to keep its current one.
-  -- in_use: in a grace period, the permits that its holders have; otherwise 0. They are restored even beyond the limit,
-  --   because the surplus belongs to leases whose release Redis has lost.
+  -- in_use: in a grace period, the permits that its holders have; otherwise ANY. They are restored even beyond the
+  --   limit, because the surplus belongs to leases whose release Redis has lost.
   -- shortens: 1 if the TTL replaces a longer one, provided that the lease still has its former id.
   -- holders_limit: the fixed limit of its holders, -1 if they have none, or 0 if that is unknown.
   function verbs.extend(
@@ -299,6 +307,7 @@ function shared_verbs()
       end
       local fits = stored_limit == 0 or in_use > 0
         or (not own and permits > 0 and permits_taken(all) + permits <= limit and not find_renamed(all, lease))
+      if not own and in_use == tonumber(ANY) and has_lease_of_service(all, lease, old) then fits = false end
       if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end
