@@ -420,7 +420,11 @@ internal sealed class RedisLeaseStore
         }
 
         var reclaimed = await ReclaimAsync(key, effect with { Batch = null }).ConfigureAwait(false);
-        var again = effect.OldEpoch == 0 ? effect : effect with { OldEpoch = effect.OldEpoch + effect.MoreTokens };
+
+        // The second write must not start another epoch. A semaphore has none, and gets its tokens from the reply.
+        var again = effect.OldEpoch != 0 ? effect with { OldEpoch = effect.OldEpoch + effect.MoreTokens }
+            : effect.Lease.IsOfGroup ? effect
+            : effect with { Fence = effect.LastToken, MoreTokens = 0 };
         var stored = reclaimed.Outcome == StoreOutcome.Done && _options.Replicas > 0
             ? await ChangeAsync(Extension(key, again, MissingLeasePolicy.PutBack)).ConfigureAwait(false)
             : reclaimed;
