@@ -477,12 +477,15 @@ internal sealed class RedisLeaseStore
 
         // A lagging replica may still have another process's lease. If its token is lower, it ended before this one.
         // That does not hold for the same shared lease under another id, whose token a claim may have raised.
-        if (FenceRecord.LeaseOf(state.Fence, state.Held, state.Left) is not { } older || older.Token >= effect.Token
-            || (effect.Lease.IsOfGroup && older.Lease.IsSameGroup(effect.Lease)))
+        var stored = state.ToStoredState().Leases;
+        if (stored is not [var first, ..] || first.Token >= effect.Token
+            || Array.Exists(stored, each => effect.Lease.IsSameGroup(each.Lease)))
         {
             return reply;
         }
 
+        // The script must see the read lease of an upgrade, which may have been undone.
+        var older = Array.Find(stored, each => effect.Lease.IsIn(each.Lease)) ?? first;
         var policy = effect.IsGrantedExclusive ? MissingLeasePolicy.PutBackGranted : MissingLeasePolicy.PutBack;
         return await IsInGracePeriodAsync(key).ConfigureAwait(false) switch
         {

@@ -66,6 +66,27 @@ public sealed class OutdatedRestoreTests
         Assert.Equal(RenewOutcome.Lost, (await grain.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
     }
 
+    /// <summary>The record of a semaphore's fencing counter keeps the id from before a claim.</summary>
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Restore_OfALaterLease_ReplacesOutdatedPermitsWithANewId(LockMode later)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var (grain, standby) = (rig.Activate(Store(rig), Key), rig.Activate(Store(rig), Key));
+        var ended = (await grain.AcquireAsync(LockRequests.In(LockMode.Semaphore)).Soon()).Grant!;
+        Assert.Equal(ReleaseOutcome.Released, (await standby.ReleaseAsync(ended.LeaseId).Soon()).Outcome);
+        var held = (await standby.AcquireAsync(LockRequests.In(later)).Soon()).Grant!;
+        await rig.FlushAsync();
+        Assert.Equal(RenewOutcome.Renewed, (await grain.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
+        var migrated = rig.Activate(Store(rig), Key);
+        Assert.Equal(RenewOutcome.Renewed, (await migrated.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
+
+        Assert.Equal(RenewOutcome.Renewed, (await standby.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+        Assert.Equal(RenewOutcome.Lost, (await migrated.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
+    }
+
     /// <param name="raisedBy">How far the counter is above the upgrade's token: by 0 after the upgrade was undone, and
     /// by 1 after a claim of the read lease.</param>
     [RedisTheory]
