@@ -109,7 +109,7 @@ internal sealed class RedlockLeaseStore
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var state = await _reader.LoadAsync(key).ConfigureAwait(false);
-        return state.IsKnown ? state : StoredState.Unanswered(WhyNoMajority());
+        return state.IsKnown ? state : StoredState.Unanswered(state.Cause ?? WhyNoMajority());
     }
 
     public ValueTask<TimeSpan?> LookOutsideAsync(LockKey key) => _reader.LookOutsideAsync(key);

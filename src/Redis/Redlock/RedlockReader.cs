@@ -25,9 +25,17 @@ internal sealed class RedlockReader(
         {
             var states = await AskAllAsync(load).ConfigureAwait(false);
             var state = Judge(states, masters.Length);
-            if (state.Lease is not { } lease || reads == MaxReads || VotesFor(lease.Lease, states) >= Majority)
+            if (state.Lease is not { } lease || VotesFor(lease.Lease, states) >= Majority)
             {
                 return state;
+            }
+
+            if (reads == MaxReads)
+            {
+                // A guess could tell a valid holder that it has lost the lock, and no write can win meanwhile.
+                return CountPossibleLeases(states) > 1
+                    ? StoredState.Unanswered("the masters that answer have different leases")
+                    : state;
             }
 
             await Task.Delay(pause, time).ConfigureAwait(false);
@@ -58,6 +66,11 @@ internal sealed class RedlockReader(
 
     private static int VotesFor(LeaseId lease, MasterState[] states) =>
         states.Count(state => state.Held == lease.Reveal());
+
+    /// <summary>Counts the lease ids that have a majority if the silent masters have them too.</summary>
+    private int CountPossibleLeases(MasterState[] states) => states.Where(static state => state.IsLease)
+        .CountBy(static state => state.Held)
+        .Count(votes => votes.Value + masters.Length - states.Length >= Majority);
 
     /// <summary>How much longer a third-party client holds the key on a majority of the masters.</summary>
     public async ValueTask<TimeSpan?> LookOutsideAsync(LockKey key)
@@ -95,7 +108,7 @@ internal sealed class RedlockReader(
             .Where(votes => votes.Count() + masterCount - states.Count >= majority)
             .OrderByDescending(votes => votes.Count())
             .Select(votes => Restore([.. votes], majority))
-            .FirstOrDefault();
+            .FirstOrDefault(static restored => restored is not null);
         return new StoredState(IsKnown: true, lease, fence);
     }
 

@@ -101,6 +101,63 @@ public sealed class RedlockJournalTests
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(hasOwnerCrashed ? key.Activate() : owner, holder));
     }
 
+    [RedisFact]
+    public async Task Holder_AtAnOutdatedOwnerWhileAMasterFails_IsNotLost()
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var outdated = key.Activate();
+        await UntilAllAgreeAsync(key, await TakeAsync(outdated, Permit(2)));
+        await FailAsync(key, 0);
+        var two = await TakeAsync(key.Activate(), Permit(2));
+        await CloseLastStoreAsync(key);
+
+        await FailAsync(key, 2);
+
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(outdated, two));
+        await FailAsync(key);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(outdated, two));
+    }
+
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Upgradeable)]
+    public async Task Writer_WhileOneMasterHasAnEndedLeaseAndAnotherFails_IsNotLost(LockMode mode)
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var first = key.Activate();
+        var isUpgrade = mode == LockMode.Upgradeable;
+        var earlier = await TakeAsync(first, RequestFor(isUpgrade ? LockMode.Shared : mode));
+        await UntilAllHaveALeaseAsync(key);
+        await FailAsync(key, 0);
+        var reader = isUpgrade ? await TakeAsync(first, RequestFor(mode)) : default;
+        await first.ReleaseAsync(earlier);
+        var writer = await TakeAsync(first, RequestFor(mode) with { Raises = reader });
+        await key.CrashAsync();
+
+        await FailAsync(key, 2);
+
+        var next = key.Activate();
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(next, writer));
+        await FailAsync(key);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, writer));
+    }
+
+    [RedisFact]
+    public async Task Writer_WhileOneMasterHasAThirdPartyVoteAndAnotherFails_IsNotLost()
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        await key.Masters[0].AskAsync("SET lock:k vote PX 300000");
+        var writer = await TakeAsync(key.Activate(), RequestFor(LockMode.Exclusive));
+        await key.CrashAsync();
+
+        await FailAsync(key, 2);
+
+        var next = key.Activate();
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(next, writer));
+        await FailAsync(key);
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, writer));
+    }
+
     private static LockRequest RequestFor(LockMode mode) =>
         mode == LockMode.Semaphore ? Permit(2) : new() { Id = RequestId.New(), Mode = mode, Ttl = Ttl };
 
@@ -115,6 +172,13 @@ public sealed class RedlockJournalTests
     /// <summary>Makes these masters fail every script, and lets the remaining ones run scripts.</summary>
     private static Task FailAsync(ActorsOnOneStore key, params int[] failing) => Task.WhenAll(key.Masters.Select(
         (master, at) => master.AskAsync($"ACL SETUSER default {(failing.Contains(at) ? "-evalsha -eval" : "+@all")}")));
+
+    /// <summary>Keeps the latest activation from repairing a master.</summary>
+    private static ValueTask CloseLastStoreAsync(ActorsOnOneStore key) =>
+        ((IAsyncDisposable)key.LastTable.Store).DisposeAsync();
+
+    private static Task UntilAllHaveALeaseAsync(ActorsOnOneStore key) => Task.WhenAll(key.Masters.Select(
+        master => Poll.UntilAsync(async () => await master.GetAsync("lock:k") is not null, "the lease", Ttl / 5)));
 
     /// <summary>A write needs only a majority, so a master may get it later.</summary>
     private static Task UntilAllAgreeAsync(ActorsOnOneStore key, LeaseId holder) =>
