@@ -121,8 +121,10 @@ internal sealed record StoredLock
         }
 
         var isSameGrant = _token == effect.Token.Value;
-        var fits = !effect.Lease.IsOfSemaphore
+        var hasRoom = !effect.Lease.IsOfSemaphore
             || (Permits + effect.Permits <= effect.Limit && !HasUnderAnotherId(effect.Lease));
+        var fits = hasRoom
+            && !Leases.Exists(each => each.Id != effect.LastEnded && each.Id.Service == effect.Lease.Service);
         return Leases.IsEmpty
             ? _fence < effect.Token.Value || (isInGrace && isSameGrant)
             : IsOfSameKind(effect.Lease) && isSameGrant && (isInGrace || fits);
