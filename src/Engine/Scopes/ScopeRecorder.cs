@@ -70,10 +70,12 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>Whether a hold has not been granted yet, because the store has not acknowledged it.</summary>
     public bool IsUnwritten(RequestId request) => _unwritten.Contains(request);
 
-    /// <summary>The holds that a write may drop from a journal, or null without one. See
+    /// <summary>The holds that the stored journal may list as confirmed, or null without one. A hold that is stored as
+    /// unconfirmed is not among them, because a write must not undo its confirmation. See
     /// <see cref="StoreEffect.KnownHolds"/>.</summary>
     public RequestId[]? KnownHolds(Holder? holder) => HasJournal
-        ? [.. (holder?.Requests ?? []).Concat(_ended).Concat(_notAdmitted).Append(_grantedHold)
+        ? [.. (holder?.Requests ?? []).Where(each => !IsUnconfirmed(each) || IsUnwritten(each))
+            .Concat(_ended).Concat(_notAdmitted).Append(_grantedHold)
             .Where(static each => !each.IsNone).Distinct()]
         : null;
 

@@ -46,9 +46,21 @@ function journal_verbs()
     return code == true or code == PLACED_AGAIN or code == OTHERS_WAIT or code == JOINED or code == HAS_PERMITS
   end
 
+  -- Whether a scope's new journal lists a hold that has ended according to the stored one. Two activations can reach
+  -- the same epoch on different masters, so the epoch does not show that.
+  local function revives_hold(key, text)
+    local stored = redis.pcall('GET', key)
+    for request in string.gmatch(type(stored) == 'string' and stored or '', 'S E (%x+)') do
+      if string.find(text, 'S [UHD] ' .. request) then return true end
+    end
+  end
+
   -- Runs a verb that writes or extends an exclusive lease, and writes the journal if it succeeds. The verb checks the
   -- epoch. A journal that is left out, because its key is forbidden or moving, no longer has the version of the lease.
-  local function write_holds(key, text, verb, lock, ...)
+  local function write_holds(key, lease, text, verb, lock, ...)
+    if revives_hold(key, text) and redis.pcall('GET', lock) == lease then
+      return {HELD_BY_OTHER, redis.call('PTTL', lock), 0}
+    end
     local reply = verb(lock, ...)
     if has_succeeded(reply) and not may_be_elsewhere(lock, key) then
       redis.pcall('SET', key, text, 'PX', string.format('%d', math.max(1, redis.call('PTTL', lock))))
@@ -69,7 +81,9 @@ function journal_verbs()
     local lease, prefix, former, former_version, first_version, version, batch, is_whole, text =
       unpack(ARGV, first, first + 8)
     local key = journal_key(lock, lease)
-    if string.sub(lease, SHARED_SUFFIX_AT) ~= 'SHARED_SUFFIX' then return write_holds(key, text, verb, lock, ...) end
+    if string.sub(lease, SHARED_SUFFIX_AT) ~= 'SHARED_SUFFIX' then
+      return write_holds(key, lease, text, verb, lock, ...)
+    end
     local shares = shares_of(lock)
     if not shares[lease] and not (#prefix > 8 and shares[former]) then
       for id, early in pairs(shares) do
