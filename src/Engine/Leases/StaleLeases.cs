@@ -49,6 +49,15 @@ internal struct StaleLeases
         }
     }
 
+    /// <summary>Adds a lease that was revoked, whatever holders it has elsewhere. The removal of an exclusive one raises
+    /// the fencing counter, so that no activation that has loaded it restores it in a grace period.</summary>
+    public void AddRevoked(in Lease lease)
+    {
+        var at = Count;
+        Add(lease, isOursToRemove: true, hasHolds: false, knownHolds: null, mustFollowRestore: false);
+        _entries![at] = _entries[at] with { UnsharedEpoch = lease.Epoch.Exists ? Epoch.Unmatched : Epoch.None };
+    }
+
     /// <summary>Records that a released lease may have been extended by a call in flight. A guarded entry keeps its
     /// time, which is used to detect an extension by another activation.</summary>
     public readonly void Extend(LeaseId lease, TimeSpan until)

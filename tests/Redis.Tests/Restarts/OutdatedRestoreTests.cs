@@ -87,6 +87,21 @@ public sealed class OutdatedRestoreTests
         Assert.Equal(RenewOutcome.Lost, (await migrated.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
     }
 
+    [RedisFact]
+    public async Task Revoke_InAGracePeriod_IsNotUndoneByAnActivationThatHasLoadedTheLease()
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var (grain, standby) = (rig.Activate(Store(rig), Key), rig.Activate(Store(rig), Key));
+        var held = (await grain.AcquireAsync(LockRequests.In(LockMode.Exclusive)).Soon()).Grant!;
+        Assert.True(await standby.LoadAsync());
+        await rig.FlushAsync();
+        Assert.Equal(RenewOutcome.Renewed, (await grain.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+
+        Assert.Equal(RevokeOutcome.Revoked, await grain.RevokeAsync(held.Token));
+
+        Assert.Equal(RenewOutcome.Lost, (await standby.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+    }
+
     /// <param name="raisedBy">How far the counter is above the upgrade's token: by 0 after the upgrade was undone, and
     /// by 1 after a claim of the read lease.</param>
     [RedisTheory]
