@@ -49,8 +49,8 @@ internal struct StaleLeases
         }
     }
 
-    /// <summary>Adds a lease that was revoked, whatever holders it has elsewhere. The removal of an exclusive one raises
-    /// the fencing counter, so that no activation that has loaded it restores it in a grace period.</summary>
+    /// <summary>Adds a lease that was revoked, whatever holders it has elsewhere. The removal of an exclusive one
+    /// raises the fencing counter, so that no activation that has loaded it restores it in a grace period.</summary>
     public void AddRevoked(in Lease lease)
     {
         var at = Count;
