@@ -77,14 +77,14 @@ public sealed partial class LockActor
         return (_standbyGuard ??= new()).WriteAsync(standby, effect, _machine.IsGranting, Send_NeedsTurn);
     }
 
-    /// <summary>Lets a standby grant again after a data loss that has been mended, if it has no lease and no waiter
-    /// left from that time. It then knows no more than a new actor, which would grant too.</summary>
+    /// <summary>Lets a standby grant again after a data loss that has been mended, if it has no waiter and no lease
+    /// but one that it has only loaded. It then knows no more than a new actor, which would grant too.</summary>
     internal void ForgetMendedLoss()
     {
         lock (_turn)
         {
-            if (_standbyGuard is not null && !_machine.IsChanging && !_machine.IsInUse(_table.Time.Monotonic())
-                && _activation is { MayGrant: true })
+            if (_standbyGuard is not null && !_machine.IsChanging && _activation is { MayGrant: true }
+                && _machine.KnowsOnlyStoredState(_table.Time.Monotonic()))
             {
                 _standbyGuard = null;
             }

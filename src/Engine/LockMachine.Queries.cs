@@ -229,6 +229,10 @@ public sealed partial class LockMachine
     /// <param name="now">The time.</param>
     public bool IsInUse(TimeSpan now) => _queue.Count > 0 || StateAt(now) != LockState.Free;
 
+    /// <summary>Whether the machine knows nothing that a new one would not get from a load.</summary>
+    internal bool KnowsOnlyStoredState(TimeSpan now) =>
+        !IsInUse(now) || (_queue.Count == 0 && _lease.State == LeaseState.Recovered);
+
     /// <summary>Takes a snapshot that includes the leases of other processes.</summary>
     internal LockSnapshot Snapshot(LockKey key, TimeSpan now, RestoredLease[] others) =>
         SnapshotFactory.WithOthers(Snapshot(key, now, withWaiters: true), others, _lease, At);

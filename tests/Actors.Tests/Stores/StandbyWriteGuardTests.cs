@@ -88,6 +88,22 @@ public sealed class StandbyWriteGuardTests : IDisposable
         Assert.Equal(outcome, (await _standby.AcquireAsync(Request(LockMode.Shared)).Soon()).Outcome);
     }
 
+    [Fact]
+    public async Task Standby_ThatHasOnlyLoadedALeaseSinceTheLossWasMended_RenewsIt()
+    {
+        _activation.MayGrant = false;
+        await _standby.AcquireAsync(Request()).Soon();
+        _activation.MayGrant = true;
+        _clock.Advance(1);
+        var lease = (await _grains.Get(Some.Key).AcquireAsync(Request())).Grant!.LeaseId;
+        await _standby.ConfirmAsync(lease).Soon();
+        _clock.Advance(10);
+
+        _standby.ForgetMendedLoss();
+
+        Assert.Equal(RenewOutcome.Renewed, (await _standby.RenewAsync(lease, Ttl).Soon()).Outcome);
+    }
+
     /// <summary>A second loss may follow one that has been mended.</summary>
     [Theory]
     [InlineData(false)]

@@ -58,6 +58,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "24400423 --only Readers,NestedScopes,Handoffs,SecondSilo,ThirdSilo,StoreCuts,RepeatedMessages,AnyActivation,"
         + "SameClaimIds")]
+    [InlineData(
+        "24504888 --only Permits,NestedScopes,Handoffs,Caching,SecondSilo,SiloPauses,DataLoss,LostMessages,"
+        + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     [InlineData("29862261 --only RepeatedMessages")]
     [InlineData("29883804 --only Permits,Caching,RepeatedMessages")]
     [InlineData(
