@@ -51,7 +51,6 @@ public sealed partial class LockActor : IDeadlineOwner
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
             Turn = table.TakesTurns ? new() : null,
-            Random = table.Random,
         };
     }
 

@@ -243,7 +243,7 @@ public sealed partial class LockMachine
         if (IsOwnSharedLease(lease))
         {
             _lease.Former = _lease.Id;
-            _lease.Id = _lease.Id.OfNextProcess((ushort)NextRandom());
+            _lease.Id = _lease.Id.OfNextProcess((ushort)_claimBits);
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
             ReopenUncertainExpiries();

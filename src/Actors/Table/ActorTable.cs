@@ -94,7 +94,7 @@ internal sealed class ActorTable : IDisposable
 
     internal MigratedLeaseLoader MigratedLeases { get; }
 
-    /// <summary>See <see cref="LockMachine.Random"/>. It must be thread-safe.</summary>
+    /// <summary>The source of the bits with which actors claim shared leases. It must be thread-safe.</summary>
     internal Random Random { get; set; } = Random.Shared;
 
     /// <summary>Null if new leases may always be written.</summary>

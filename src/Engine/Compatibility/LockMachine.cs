@@ -26,6 +26,7 @@ public sealed partial class LockMachine
     public Decision Restore(RestoredLease? lease, FencingToken fence, TimeSpan askedAt, Moment now)
     {
         Begin(now);
+        _claimBits = now.UnixMicroseconds;
         Inherit(lease, fence, askedAt);
         return FinishRestore();
     }
