@@ -1,4 +1,3 @@
-using LockActors.Actors;
 using LockActors.TestKit;
 using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 

@@ -25,7 +25,7 @@ public sealed class LostReplyTests
             }
 
             writes.Add(write.Verb);
-            return writes.Count == 1 ? LoseReplyAsync(write) : null;
+            return writes.Count == 1 ? new ValueTask<StoreReply>(LoseReplyAsync(write)) : null;
         });
         var request = LockRequests.In(mode, TimeSpan.FromMinutes(5)) with { Wait = LockRequests.Patience };
 
@@ -34,7 +34,7 @@ public sealed class LostReplyTests
         Assert.Equal(LockOutcome.Granted, reply.Outcome);
         Assert.Equal([StoreVerb.Place, StoreVerb.Replace], writes);
 
-        async ValueTask<StoreReply> LoseReplyAsync(StoreEffect effect)
+        async Task<StoreReply> LoseReplyAsync(StoreEffect effect)
         {
             Assert.Equal(StoreOutcome.Done, (await store.PlaceAsync("k", effect)).Outcome);
             return StoreReply.Failed;
