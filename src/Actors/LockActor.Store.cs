@@ -181,7 +181,7 @@ public sealed partial class LockActor
                 _outdatedGuard.OnLoaded(Key, found.Leases, followsMigration, coordinator);
             }
 
-            return _machine.StoreLoaded(found.Leases, found.Fence, now, _table.Random.NextInt64());
+            return _machine.StoreLoaded(found.Leases, found.Fence, now, _table.NextClaimBits());
         }
 
         if (reply.Outcome == StoreOutcome.Done && _table.Coordinator is not null

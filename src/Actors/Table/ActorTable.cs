@@ -16,6 +16,7 @@ internal sealed class ActorTable : IDisposable
     private readonly ConcurrentDictionary<LockKey, LockActor> _actors = new();
     private readonly Action<LockActor> _remove;
     private readonly DeadlineTimer<LockActor> _deadlines;
+    private readonly bool _hasQuorum;
     private readonly IdleActorEvictor _evictor;
 
     /// <summary>Has the actors of recurring keys, and evicts them only by time. If new ones displaced old ones, keys
@@ -49,6 +50,7 @@ internal sealed class ActorTable : IDisposable
         store.MayHaveForgotten += _restorer.Start;
         _refresher = new LeaseRefresher(Index, time);
         Recalls = store.Find<ILeaseRecallChannel>();
+        _hasQuorum = store.Find<IHasQuorum>() is not null;
         Recalls?.Wanted += OnWanted;
         StoreReader = store.Find<IListableLeaseStore>() is { } shared ? new StoreReader(shared.Listing, time) : null;
         ActorInstruments.Watch(this, Index.All);
@@ -96,6 +98,10 @@ internal sealed class ActorTable : IDisposable
 
     /// <summary>The source of the bits with which actors claim shared leases. It must be thread-safe.</summary>
     internal Random Random { get; set; } = Random.Shared;
+
+    /// <summary>Draws the bits for a claim. On a quorum it skips no versions, because a silo of release 0.10 would take
+    /// a failed claim on one master for later than its own writes.</summary>
+    internal long NextClaimBits() => _hasQuorum ? (ushort)Random.NextInt64() : Random.NextInt64();
 
     /// <summary>Null if new leases may always be written.</summary>
     internal IGrantGuard? GrantGuard { get; init; }

@@ -72,6 +72,20 @@ public sealed class HolderJournalTests
     }
 
     [RedisTheory]
+    [InlineData(StoreKind.Redis, 102)]
+    [InlineData(StoreKind.Redlock, 2)]
+    public async Task Claim_SkipsVersions_ExceptOnAQuorum(StoreKind store, long version)
+    {
+        await using var key = await StartAsync(store);
+        var lease = await TakeAsync(key.Activate(), Permit(2));
+        var next = key.Activate(claim: 100 << 16);
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, lease));
+
+        Assert.Equal(version, (await key.LastTable.Store.LoadAsync(next.Key)).Leases[0].Journal!.Commit.Version);
+    }
+
+    [RedisTheory]
     [MemberData(nameof(Stores))]
     public async Task Activation_ThatFoundTheLockFree_JoinsALeaseThatAnotherWroteSince(StoreKind store)
     {

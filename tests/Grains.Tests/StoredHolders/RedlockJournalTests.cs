@@ -70,8 +70,7 @@ public sealed class RedlockJournalTests
         var one = await TakeAsync(key.Activate(), Permit(2));
         await UntilAllAgreeAsync(key, one);
 
-        // The claim that fails skips more versions.
-        var (loser, owner) = (key.Activate(claim: (100 << 16) + 1), key.Activate(claim: (50 << 16) + 2));
+        var (loser, owner) = (key.Activate(), key.Activate());
         await ClaimOnOneMasterAsync(key, loser, one, master: 0);
         var two = await TakeAsync(owner, Permit(2));
 
