@@ -185,12 +185,17 @@ internal sealed class HolderRecorder
             lease.Id = lease.Id.Next();
         }
 
+        if (lease.Id == _own.Lease)
+        {
+            return;
+        }
+
         if (lease.IsShortening)
         {
             _formerVersion = _version;
             _own.Lease = lease.Id;
         }
-        else if (lease.Id != _own.Lease)
+        else
         {
             _version += random % MaxVersionGap;
             _own = (lease.Id, _version + 1);
