@@ -504,7 +504,7 @@ internal sealed class RedisLeaseStore
             }
 
             // It expired early, unless Redis has a later lease: the replica's clock is ahead, or it missed renewals.
-            var placed = await PutAsync(effect, MissingLeasePolicy.Place).ConfigureAwait(false);
+            var placed = await PutAsync(effect, MissingLeasePolicy.PlaceInGracePeriod).ConfigureAwait(false);
             return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? Reply(putBack) : placed;
         }
 

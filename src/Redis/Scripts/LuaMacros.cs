@@ -36,6 +36,7 @@ internal static partial class LuaMacros
         // A script receives all its arguments as strings.
         ["REFUSE"] = Quoted((int)MissingLeasePolicy.Refuse),
         ["PUT_BACK"] = Quoted((int)MissingLeasePolicy.PutBack),
+        ["PLACE_IN_GRACE_PERIOD"] = Quoted((int)MissingLeasePolicy.PlaceInGracePeriod),
         ["PUT_BACK_GRANTED"] = Quoted((int)MissingLeasePolicy.PutBackGranted),
         ["ANY"] = Quoted(VerbArguments.Any),
         ["ANY_EPOCH"] = Quoted(VerbArguments.AnyEpoch),

@@ -274,7 +274,8 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await ExtendAsync(outdated, MissingLeasePolicy.PutBack);
         await RemoveAsync(outdated.Lease);
 
-        var reply = await ExtendAsync(Second, MissingLeasePolicy.Place);
+        Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(Second, MissingLeasePolicy.Place)).Answer);
+        var reply = await ExtendAsync(Second, MissingLeasePolicy.PlaceInGracePeriod);
 
         Assert.Equal(isRestored ? MasterResultCode.PlacedAgain : MasterResultCode.FenceTooLow, reply.Answer);
         var record = (string)(await _plain.StringGetAsync("{lock:script}:fence"))!;
@@ -288,7 +289,9 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await PlaceAsync(later);
         await RemoveAsync(later.Lease);
 
-        Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(First, MissingLeasePolicy.Place)).Answer);
+        var reply = await ExtendAsync(First, MissingLeasePolicy.PlaceInGracePeriod);
+
+        Assert.Equal(MasterResultCode.FenceTooLow, reply.Answer);
     }
 
     /// <summary>If it stayed without its record, a catch-up would take it for the key of another program.</summary>

@@ -131,7 +131,8 @@ local function lease_verbs()
     local recorded = verbs.first_token(known)
     -- An earlier lease that was restored from outdated memory has reserved these tokens, which a grace period keeps
     -- from being issued. The mark of a revoke is only one above the token.
-    if recorded and recorded < first and counter > first + 1 then counter = 0 end
+    local is_outdated = if_missing == PLACE_IN_GRACE_PERIOD and recorded and recorded < first
+    if is_outdated and counter > first + 1 then counter = 0 end
     local has_successor = counter > first and recorded ~= first
     if has_successor then return {FENCE_TOO_LOW, 0, counter} end
     redis.call('SET', lock, lease, 'PX', ttl)
