@@ -32,7 +32,7 @@ internal sealed class RedlockReader(
 
             if (reads == MaxReads)
             {
-                // A guess could tell a valid holder that it has lost the lock, and no grant or renewal can win meanwhile.
+                // A guess could report a valid lock as lost, and no grant or renewal can win meanwhile.
                 return CountPossibleLeases(states) > 1
                     ? StoredState.Unanswered("the masters that answer have different leases")
                     : state;

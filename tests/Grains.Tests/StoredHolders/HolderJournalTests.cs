@@ -82,7 +82,12 @@ public sealed class HolderJournalTests
 
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, lease));
 
-        Assert.Equal(version, (await key.LastTable.Store.LoadAsync(next.Key)).Leases[0].Journal!.Commit.Version);
+        // One master of a quorum may get the write after the reply.
+        await Poll.UntilAsync(
+            async () => (await key.Masters[0].GetAsync(RedisJournalTests.KeyOf(lease)))
+                ?.EndsWith($" {version}\n", StringComparison.Ordinal) == true,
+            $"version {version} of the journal",
+            ApplicationCluster.Patience);
     }
 
     [RedisTheory]
