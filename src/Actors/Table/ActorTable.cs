@@ -99,8 +99,8 @@ internal sealed class ActorTable : IDisposable
     /// <summary>The source of the bits with which actors claim shared leases. It must be thread-safe.</summary>
     internal Random Random { get; set; } = Random.Shared;
 
-    /// <summary>Draws the bits for a claim. On a quorum it skips no versions, because a silo of release 0.10 would take
-    /// a failed claim on one master for later than its own writes.</summary>
+    /// <summary>Draws the bits for a claim. On a quorum it skips no versions, because an owner that reads a failed
+    /// claim from one master could take it for later than its own writes.</summary>
     internal long NextClaimBits() => _hasQuorum ? (ushort)Random.NextInt64() : Random.NextInt64();
 
     /// <summary>Null if new leases may always be written.</summary>
