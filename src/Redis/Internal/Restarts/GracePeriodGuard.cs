@@ -193,8 +193,10 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             else if (left > TimeSpan.Zero)
             {
                 // The lease's TTL counts from before the request, so the actor is made to ask again, with a new token.
-                master.SetTimeout(call, left + call.Timeout);
-                await (RealClock is { } real ? grace.WaitOnEitherClockAsync(real) : Task.Delay(left, time))
+                // A delay drops fractions of a millisecond, for which the actor would ask again without a pause.
+                var delay = TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds));
+                master.SetTimeout(call, delay + call.Timeout);
+                await (RealClock is { } real ? grace.WaitOnEitherClockAsync(real) : Task.Delay(delay, time))
                     .ConfigureAwait(false);
                 master.End(call, new MasterReply(MasterResultCode.FenceTooLow, Fence: call.Command.Token));
             }
