@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -14,7 +13,7 @@ internal sealed class RecallChannel
 
     public event Action<LockKey>? Wanted;
 
-    public ushort Address { get; } = (ushort)RandomNumberGenerator.GetInt32(1 << 16);
+    public ushort Address { get; } = BitConverter.ToUInt16(RandomBits.Next().ToByteArray());
 
     /// <summary>Subscribes if necessary, and returns whether Redis has confirmed the subscription.</summary>
     public bool Listen(IConnectionMultiplexer connection) =>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text;
 using StackExchange.Redis;
 
@@ -28,7 +27,7 @@ internal sealed class SharedWaitQueue
 
     public SharedWaitQueue(string prefix, int database, TimeProvider time)
     {
-        var ticket = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
+        var ticket = $"{RandomBits.Next():N}"[..16];
         Ticket = Encoding.ASCII.GetBytes(ticket);
         Channel = Encoding.UTF8.GetBytes(
             string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{prefix}~"));
