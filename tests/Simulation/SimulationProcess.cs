@@ -8,6 +8,8 @@ namespace LockActors.Simulation;
 /// crashes, the next range gets a new one.</summary>
 public sealed class SimulationProcess : IDisposable
 {
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(10);
+
     private Process? _process;
     private Task<string> _errors = Task.FromResult("");
 
@@ -26,7 +28,7 @@ public sealed class SimulationProcess : IDisposable
     {
         var process = _process ??= Start();
         await process.StandardInput.WriteLineAsync(arguments);
-        await using var watchdog = timeLimit.Register(process.Kill);
+        await using var watchdog = timeLimit.Register(() => process.Kill(entireProcessTree: true));
         var report = new StringBuilder();
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
         {
@@ -43,9 +45,15 @@ public sealed class SimulationProcess : IDisposable
         return (false, $"{report}");
     }
 
+    /// <summary>Lets the process exit by itself, so that it stops its Redis and deletes that server's folder.</summary>
     public void Dispose()
     {
-        _process?.Kill();
+        _process?.StandardInput.BaseStream.Dispose();
+        if (_process?.WaitForExit(ExitTimeout) == false)
+        {
+            _process.Kill(entireProcessTree: true);
+        }
+
         _process?.Dispose();
         _process = null;
     }

@@ -18,6 +18,11 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
         return new(seed, [.. switches]);
     }
 
+    public StoreKind Store => Has(Switch.OwnStore) ? StoreKind.Own
+        : Has(Switch.Redlock) ? StoreKind.Redlock
+        : Has(Switch.RealScripts) ? StoreKind.Redis
+        : StoreKind.ModelOfRedis;
+
     public bool Has(Switch part) => Switches.Contains(part);
 
     public SwarmSettings Without(Switch part) => this with { Switches = Switches.Remove(part) };
@@ -47,6 +52,8 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
     {
         Switch.SecondSilo or Switch.ThirdSilo or Switch.SingleRedis => 0.7,
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo => 0.15,
+        Switch.RealScripts or Switch.Redlock => 0.1,
+        Switch.MasterCuts or Switch.MasterRestarts => 2.4 * faults,
         Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 0.5,
         Switch.SiloPauses => 2.4 * faults,
         Switch.DataLoss or Switch.StoreCuts or Switch.AnyActivation => 1.5 * faults,

@@ -112,4 +112,17 @@ internal enum Switch
     /// It has no effect in a store without journals, or one that loses data, for which SAFETY assumes different ids.
     /// </summary>
     SameClaimIds,
+
+    /// <summary>The store is the product's own for one Redis, with its Lua scripts, instead of a model.</summary>
+    RealScripts,
+
+    /// <summary>The store is the product's own for a quorum of three masters, with its Lua scripts. It takes precedence
+    /// over <see cref="RealScripts"/>, and <see cref="OwnStore"/> over both.</summary>
+    Redlock,
+
+    /// <summary>One master of a quorum hangs, or one process is cut off from it.</summary>
+    MasterCuts,
+
+    /// <summary>That same master restarts, empty or from a snapshot that lacks its last write.</summary>
+    MasterRestarts,
 }

@@ -37,7 +37,7 @@ internal sealed class World
         MessageFaults = new(this);
         FaultInjector = new(this);
         Network = new(this);
-        Store = new(this);
+        Store = Store.Of(this);
         Cluster = new(this);
         Callers = new(this);
     }
@@ -72,6 +72,9 @@ internal sealed class World
 
     public Store Store { get; }
 
+    /// <summary>It is set once a run with a <see cref="ScriptedStore"/> has begun.</summary>
+    public LuaHost Lua { get; private set; } = null!;
+
     public Cluster Cluster { get; }
 
     public Callers Callers { get; }
@@ -79,6 +82,11 @@ internal sealed class World
     /// <summary>Runs to the end. For a process after <see cref="QuietPool.Narrow"/>.</summary>
     public async Task<RunReport> RunAsync()
     {
+        if (Store is ScriptedStore)
+        {
+            Lua = await LuaHost.GetAsync();
+        }
+
         Task? episodes = null;
         Simulator.After(TimeSpan.Zero, () => episodes = RunEpisodesAsync());
         try

@@ -5,10 +5,12 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>The rules for a caller that does not get the lock, or gets it late: promises 4, 6, 7 and 9.</summary>
 internal sealed class RefusalRules(World world, History history, Obstacles obstacles)
 {
-    /// <summary>An application's own store sends no notifications, so the waiters of another lock service poll it,
-    /// every 2 s at least.</summary>
+    /// <summary>An application's own store and a quorum send no notifications, so the waiters of another lock service
+    /// poll them, every 2 s at least.</summary>
     private readonly TimeSpan _healthyPatience = TimeSpan.FromSeconds(
-        world.Settings.Has(Switch.OwnStore) && world.Settings.Has(Switch.DirectCallers) ? 2.2 : 0.5);
+        world.Settings.Store is StoreKind.Own or StoreKind.Redlock && world.Settings.Has(Switch.DirectCallers)
+            ? 2.2
+            : 0.5);
 
     private readonly List<Obstacle> _obstacles = [.. obstacles.All];
     private readonly Outages _outages = new(world);

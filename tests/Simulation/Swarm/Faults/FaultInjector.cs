@@ -1,6 +1,3 @@
-using LockActors.Engine;
-using LockActors.TestKit;
-
 namespace LockActors.Simulation.Swarm;
 
 /// <summary>Injects the faults that strike once: one in each episode, and two that coincide with it or follow it.
@@ -10,6 +7,8 @@ internal sealed class FaultInjector(World world)
     private (Node Process, Action Pause)? _atNextStoreCall;
 
     private Cluster Cluster => world.Cluster;
+
+    private List<ServerAccess> Servers => world.Store.Servers;
 
     private TimeSpan Now => world.Simulator.Now;
 
@@ -59,7 +58,7 @@ internal sealed class FaultInjector(World world)
         var crosses = besides is not null && world.Settings.RandomOf(purpose).Chance(0.5);
 
         // Each kind has a fixed rank, so the choice stays if another kind is turned off.
-        var kinds = world.Settings.Switches.Where(static each => each is >= Switch.SiloPauses and < Switch.LateMessages)
+        var kinds = world.Settings.Switches.Where(StrikesOnce)
             .Select(kind => (Kind: kind, Random: world.Settings.RandomOf($"{purpose} {kind}"))).ToList();
         if (kinds is [])
         {
@@ -75,8 +74,18 @@ internal sealed class FaultInjector(World world)
 
         return kind;
 
-        static bool StrikesStore(Switch? kind) => kind is Switch.StoreStalls or Switch.DataLoss or Switch.Failovers;
+        static bool StrikesStore(Switch? kind) =>
+            kind is Switch.StoreStalls or Switch.DataLoss or Switch.Failovers or Switch.MasterCuts or Switch.MasterRestarts;
     }
+
+    /// <summary>Whether a switch is a fault of this class. A quorum has faults of one master instead of data losses.
+    /// </summary>
+    private bool StrikesOnce(Switch kind) => kind switch
+    {
+        Switch.MasterCuts or Switch.MasterRestarts => world.Settings.Store == StoreKind.Redlock,
+        Switch.DataLoss or Switch.Failovers => world.Settings.Store != StoreKind.Redlock,
+        _ => kind is >= Switch.SiloPauses and < Switch.LateMessages,
+    };
 
     private SiloProcess? ChooseSilo(Random random) =>
         random.Chance(0.7) && Cluster.Directory.Host is { Node.IsGone: false } host
@@ -125,10 +134,9 @@ internal sealed class FaultInjector(World world)
                 Cut(kind, caller!, random.Chance(0.5) ? [silo] : Cluster.Silos, duration, random);
                 break;
             case Switch.StoreCuts:
-                var process = random.Chance(0.3) ? random.OneOf(world.Callers.Direct) ?? silo.Node : silo.Node;
+                var process = ChooseStoreUser(silo, random);
                 Record(kind, duration, process);
-                world.Store.CutUntil[process] =
-                    TimeMath.Later(world.Store.CutUntil.GetValueOrDefault(process), Now + duration);
+                Servers.ForEach(server => server.Cut(process, duration));
                 break;
             case Switch.LoadShedding:
                 Record(kind, duration, silo.Node);
@@ -136,12 +144,16 @@ internal sealed class FaultInjector(World world)
                 break;
             case Switch.StoreStalls:
                 Record(kind, duration / 3);
-                world.Store.StallsUntil = Now + (duration / 3);
+                Servers.ForEach(server => server.StallsUntil = Now + (duration / 3));
                 break;
-            case Switch.DataLoss or Switch.Failovers when !world.Settings.Has(Switch.OwnStore):
-                LoseData(kind, random.Chance(0.5) ? TimeSpan.Zero : random.Between(0, 2));
+            case Switch.DataLoss or Switch.Failovers when world.Settings.Store != StoreKind.Own:
+            case Switch.MasterRestarts:
+                Restart(kind, random.Chance(0.5) ? TimeSpan.Zero : random.Between(0, 2), random);
                 break;
-            case Switch.ThirdPartyLocks when !world.Store.Redis.IsDown:
+            case Switch.MasterCuts:
+                CutMaster(silo, duration, random);
+                break;
+            case Switch.ThirdPartyLocks when !Servers[0].IsDown:
                 TakeFromOutside(duration / 3);
                 break;
         }
@@ -193,19 +205,35 @@ internal sealed class FaultInjector(World world)
         from.ForEach(silo => world.Network.Cut(process, silo.Node, duration, drops));
     }
 
-    private void LoseData(Switch kind, TimeSpan downtime)
+    private Node ChooseStoreUser(SiloProcess silo, Random random) =>
+        random.Chance(0.3) ? random.OneOf(world.Callers.Direct) ?? silo.Node : silo.Node;
+
+    /// <summary>A quorum must work without one master, so the fault has no victim that it could excuse.</summary>
+    private void CutMaster(SiloProcess silo, TimeSpan duration, Random random)
+    {
+        Record(Switch.MasterCuts, duration);
+        if (random.Chance(0.5))
+        {
+            Servers[0].Cut(ChooseStoreUser(silo, random), duration);
+        }
+        else
+        {
+            Servers[0].StallsUntil = Now + duration;
+        }
+    }
+
+    private void Restart(Switch kind, TimeSpan downtime, Random random)
     {
         Record(kind, downtime);
-        var redis = world.Store.Redis;
-        redis.IsDown = true;
-        world.Simulator.After(downtime, kind == Switch.DataLoss ? redis.RestartEmpty : redis.FailOver);
+        world.Store.Restart(
+            downtime, keepsOlderData: kind == Switch.MasterRestarts ? random.Chance(0.5) : kind == Switch.Failovers);
     }
 
     /// <summary>A third-party client knows no grace period, so it stays away from a store that may lose data.</summary>
     private void TakeFromOutside(TimeSpan ttl)
     {
         if (!world.Settings.Has(Switch.DataLoss) && !world.Settings.Has(Switch.Failovers)
-            && world.Store.Redis[Some.Key].TakeFromOutside(ttl, Now))
+            && world.Store.TakeFromOutside(ttl))
         {
             Record(Switch.ThirdPartyLocks, ttl);
             world.Checker.OnThirdPartyLock(ttl);

@@ -4,24 +4,26 @@ using LockActors.Simulation.Stores;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>The store as one process sees it: a Redis with notifications and a grace period, or an application's own
-/// store with none of that.</summary>
-internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
+/// <summary>The <see cref="ModelStore"/> as one process sees it: a Redis with notifications and a grace period, or an
+/// application's own store with none of that.</summary>
+internal sealed class ModelConnection : ILeaseStore, ILeaseRecallChannel
 {
     /// <summary>A store says why a call has failed, which turns a timeout of its waiters into an error.</summary>
     private const string Cause = "the store does not answer, or is in its grace period";
 
     private readonly World _world;
+    private readonly ModelRedis _data;
     private readonly StoreLink _link;
     private readonly RedisConnection? _redis;
 
-    public StoreConnection(World world, Node process, ushort address)
+    public ModelConnection(World world, ModelRedis data, StoreLink link, ushort address)
     {
         _world = world;
-        _link = new(world, process);
-        _redis = world.Settings.Has(Switch.OwnStore)
+        _data = data;
+        _link = link;
+        _redis = world.Settings.Store == StoreKind.Own
             ? null
-            : new(world.Store.Redis, _link, firstPoll: world.Simulator.Between(0, 1));
+            : new(data, _link, firstPoll: world.Simulator.Between(0, 1));
         Address = address;
     }
 
@@ -39,7 +41,7 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 
     public bool RecordsHolders => _redis is not null;
 
-    public bool SharesReaders => _world.Store.Redis.CountsPermits;
+    public bool SharesReaders => _data.CountsPermits;
 
     public bool PlacesUnseen => !_world.Settings.Has(Switch.LoadBeforeWrite);
 
@@ -57,12 +59,12 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
 
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
-        var state = await _link.CallAsync(() => _world.Store.Redis.Load(_link.Node, key)).ConfigureAwait(false);
+        var state = await _link.CallAsync(() => _data.Load(_link.Node, key)).ConfigureAwait(false);
         return state.IsKnown ? state : StoredState.Unanswered(Cause);
     }
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) =>
-        _redis is null ? null : new ReleaseWatch(_world.Store.Redis, () => _link.Notify(onFreed));
+        _redis is null ? null : new ReleaseWatch(_data, () => _link.Notify(onFreed));
 
     public object? GetService(Type serviceType) =>
         serviceType.IsInstanceOfType(this) ? this : ((ILeaseStore?)_redis)?.GetService(serviceType);
@@ -77,7 +79,7 @@ internal sealed class StoreConnection : ILeaseStore, ILeaseRecallChannel
             : reply;
 
     private ValueTask<StoreReply> WriteAsync(LockKey key, StoreEffect effect) =>
-        new(_link.CallAsync(() => _world.Store.Redis.Apply(_link.Node, key, effect)));
+        new(_link.CallAsync(() => _data.Apply(_link.Node, key, effect)));
 
     private sealed class ReleaseWatch : IDisposable
     {

@@ -1,53 +1,35 @@
 using LockActors.Actors;
 using LockActors.Engine;
-using LockActors.Simulation.Stores;
-using LockActors.TestKit;
 
 namespace LockActors.Simulation.Swarm;
 
 /// <summary>The lease store of all processes.</summary>
-internal sealed class Store
+internal abstract class Store
 {
-    private readonly World _world;
-    private readonly List<StoreConnection> _connections = [];
-
-    public Store(World world)
-    {
-        _world = world;
-        Redis = new(world.Simulator, world.Trail, world.Formatter)
-        {
-            CountsPermits = world.Settings.Has(Switch.SingleRedis) && !world.Settings.Has(Switch.OwnStore),
-        };
-
-        // The random bits of a lease id can look like the address of a cached lease.
-        Redis.Wanted += (address, key) => _connections.ElementAtOrDefault(address)?.Recall(key);
-        Redis.Written += OnWritten;
-    }
-
-    /// <summary>It holds the data of an application's own store too.</summary>
-    public ModelRedis Redis { get; }
-
-    public TimeSpan StallsUntil { get; set; }
-
-    /// <summary>Until when each process cannot reach the store.</summary>
-    public Dictionary<Node, TimeSpan> CutUntil { get; } = [];
+    /// <summary>The network side of each of its servers.</summary>
+    public abstract List<ServerAccess> Servers { get; }
 
     /// <summary>When the lease of readers was replaced with that of their only reader.</summary>
     public List<TimeSpan> Upgrades { get; } = [];
 
-    public RestoredLease? Lease => Redis[Some.Key].Load(Redis.Now).Lease;
+    /// <summary>The lease that keeps other clients out, with the time for which it does.</summary>
+    public abstract RestoredLease? Lease { get; }
 
-    public ILeaseStore Connect(Node process)
+    public static Store Of(World world) => world.Settings.Store switch
     {
-        _connections.Add(new(_world, process, (ushort)_connections.Count));
-        return _connections[^1];
-    }
+        StoreKind.Redis => new ScriptedStore(world, masters: 1),
+        StoreKind.Redlock => new ScriptedStore(world, masters: 3),
+        _ => new ModelStore(world),
+    };
 
-    private void OnWritten(StoreEffect effect)
-    {
-        if (effect is { Verb: StoreVerb.Replace, Old.IsOfGroup: true } && effect.Lease.IsIn(effect.Old))
-        {
-            Upgrades.Add(Redis.Now);
-        }
-    }
+    public abstract ILeaseStore Connect(Node process);
+
+    /// <summary>Takes the first server down, and starts it again after some time.</summary>
+    /// <param name="keepsOlderData">Whether it comes back with all but its last write of the lock, as a replica or a
+    /// snapshot has it. Otherwise it is empty.</param>
+    public abstract void Restart(TimeSpan downtime, bool keepsOlderData);
+
+    /// <summary>Takes the key as a third-party client does.</summary>
+    /// <returns>False if it is held.</returns>
+    public abstract bool TakeFromOutside(TimeSpan ttl);
 }

@@ -3,9 +3,9 @@ using LockActors.Simulation.Stores;
 
 namespace LockActors.Simulation.Swarm;
 
-/// <summary>The path from one process to the store. A call that is under way during a long stall or pause takes effect,
-/// but times out.</summary>
-internal sealed class StoreLink(World world, Node process) : IStoreLink
+/// <summary>The path from one process to a server of the store. A call that is under way during a long stall or pause
+/// takes effect, but times out.</summary>
+internal sealed class StoreLink(World world, Node process, ServerAccess server) : IStoreLink
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan FailureLatency = TimeSpan.FromMilliseconds(250);
@@ -16,8 +16,7 @@ internal sealed class StoreLink(World world, Node process) : IStoreLink
 
     private Simulator Simulator => world.Simulator;
 
-    private bool IsBroken =>
-        world.Store.Redis.IsDown || Simulator.Now < world.Store.CutUntil.GetValueOrDefault(process);
+    private bool IsBroken => !server.IsOpenTo(process);
 
     public Task<T> CallAsync<T>(Func<T> call)
     {
@@ -28,7 +27,7 @@ internal sealed class StoreLink(World world, Node process) : IStoreLink
         }
 
         // A connection keeps the order of its calls. Only a call that has timed out may be overtaken.
-        _lastArrival = TimeMath.Later(_lastArrival, TimeMath.Later(world.Store.StallsUntil, Simulator.Now) + Latency());
+        _lastArrival = TimeMath.Later(_lastArrival, TimeMath.Later(server.StallsUntil, Simulator.Now) + Latency());
         var delay = _lastArrival - Simulator.Now;
         var timeout = CallTimeout;
         if (world.MessageFaults.Strikes(Switch.StoreTimeouts))
