@@ -244,8 +244,8 @@ internal sealed class RedlockLeaseStore
         ? StoreReply.Refused(StoreRefusalKind.FenceTooLow, fence: quorum.HighestFence)
         : StoreReply.Failed;
 
-    /// <summary>Extends a lease on a majority that still has it. Masters that lack it write it again, but count only
-    /// from the next extension on: fresh votes prove nothing about the time in between.</summary>
+    /// <summary>Extends a lease on a majority that still has it. Masters that lack it get it afterwards, and count
+    /// only from the next extension on: fresh votes prove nothing about the time in between.</summary>
     public async ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
     {
         if (effect.Ttl == TimeSpan.Zero)
@@ -256,7 +256,7 @@ internal sealed class RedlockLeaseStore
         var timeout = await TimeForVoteAsync(TimeoutFor(effect.Ttl), effect.Ttl).ConfigureAwait(false);
         var started = _time.Monotonic();
         var round = RedlockRound.Start(
-            _masters, _commands.Extend(key, effect, MissingLeasePolicy.Place), timeout, repairers: _repairers);
+            _masters, _commands.Extend(key, effect, MissingLeasePolicy.Report), timeout, repairers: _repairers);
         var won = await round.IsWonAsync().ConfigureAwait(false);
         _hasVoted = true;
         if (won && effect.IsJoinable && !round.IsWonByFullVotes)
@@ -274,11 +274,10 @@ internal sealed class RedlockLeaseStore
 
         // A master without a vote can decide the round before the voters have shown whether the lease is lost.
         await round.AllRepliesAsync().ConfigureAwait(false);
-        var written = round.Read(quorum => _masters.Where((_, at) => quorum.HasPlacedAgain(at)).ToArray());
+        var written = won ? [] : await PlaceWhereMissingAsync(round, effect, timeout).ConfigureAwait(false);
         if (!won && effect.OldEpoch != 0 && round.HasMetOtherLease)
         {
             // Another activation may have changed the holds of the scope, which only a load can show.
-            await WithdrawNewVotesAsync(written, key, effect, timeout).ConfigureAwait(false);
             return StoreReply.Refused(StoreRefusalKind.HeldByOther);
         }
 
@@ -295,33 +294,48 @@ internal sealed class RedlockLeaseStore
         }
 
         // The lease is lost, but its holder may rely on it until it expires. If a master has restarted, only the
-        // remaining votes keep other clients out. So just the votes that this round wrote are withdrawn.
-        // The cleanup names the fencing counter, which another activation has raised if it claimed the lease.
-        var counter = round.Read(static quorum => quorum.HighestFence);
-        var undone = effect.Journal is not null && counter > effect.Fence ? effect with { Fence = counter } : effect;
-        await WithdrawNewVotesAsync(written, key, undone, timeout).ConfigureAwait(false);
+        // remaining votes keep other clients out, so they stay.
         return StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence));
     }
 
-    /// <summary>Removes the votes that a refused extension has written, unless another activation has only changed the
-    /// lease. A renewal may count those votes before their removal arrives, and after a failed claim no id of the lease
-    /// may have a majority without them.</summary>
-    private async Task WithdrawNewVotesAsync(RedisMaster[] written, LockKey key, StoreEffect effect, TimeSpan timeout)
+    /// <summary>Writes the lease of an extension that has not won to the masters that lack it, unless the lease is
+    /// lost. These votes are never withdrawn, because another activation may count them for a renewal.</summary>
+    /// <returns>The masters that have written the lease.</returns>
+    private async Task<RedisMaster[]> PlaceWhereMissingAsync(RedlockRound round, StoreEffect effect, TimeSpan timeout)
     {
-        if (effect.IsJoinable && written.Length > 0 && _masters.Length - written.Length >= Majority)
+        var lacking = round.Read(quorum => _masters.Where((_, at) => quorum.LacksLease(at)).ToArray());
+        if (lacking.Length == 0
+            || (round.Read(static quorum => quorum.IsCertainlyRefused)
+                && !await IsOnlyChangedAsync(round, effect, lacking, timeout).ConfigureAwait(false)))
         {
-            var load = _commands.Load(key);
-            var others = await Task.WhenAll(
-                _masters.Except(written).Select(master => master.LoadAsync(load, timeout).AsTask()))
-                .ConfigureAwait(false);
-            if (others.Count(state => state?.HasUnderAnyId(effect.Lease) != false) >= Majority
-                && others.Count(state => state?.Held == effect.Lease.Reveal()) + written.Length >= Majority)
-            {
-                return;
-            }
+            return [];
         }
 
-        await _cleanup.RunAsync(written, key, effect, timeout).ConfigureAwait(false);
+        var write = round.Command.With(MissingLeasePolicy.Place);
+        var replies = await Task.WhenAll(lacking.Select(master => master.RunAsync(write, timeout).AsTask()))
+            .ConfigureAwait(false);
+        return [.. lacking.Where((_, at) => replies[at].Answer == MasterResultCode.PlacedAgain)];
+    }
+
+    /// <summary>Whether a majority may still have the lease of a refused extension, as changed by another activation,
+    /// and the masters that lack it would give the extension's id a majority. After a failed claim or upgrade, no id
+    /// may have one without them.</summary>
+    private async Task<bool> IsOnlyChangedAsync(
+        RedlockRound round, StoreEffect effect, RedisMaster[] lacking, TimeSpan timeout)
+    {
+        if (!effect.IsJoinable || _masters.Length - lacking.Length < Majority)
+        {
+            return false;
+        }
+
+        // A master that has just failed is not asked again, because that could take another timeout.
+        var failed = round.Read(quorum => _masters.Where((_, at) => quorum.HasFailed(at)).ToArray());
+        var load = _commands.Load(round.Command.Key);
+        var states = await Task.WhenAll(
+            _masters.Except([.. lacking, .. failed]).Select(master => master.LoadAsync(load, timeout).AsTask()))
+            .ConfigureAwait(false);
+        return states.Count(state => state?.HasUnderAnyId(effect.Lease) != false) + failed.Length >= Majority
+            && states.Count(state => state?.Held == effect.Lease.Reveal()) + lacking.Length >= Majority;
     }
 
     /// <summary>Checks that a majority still has the lease, without changing it.</summary>

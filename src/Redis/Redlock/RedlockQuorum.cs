@@ -40,7 +40,7 @@ internal sealed class RedlockQuorum
     /// the change, or the voters show that the lease had none. A master without a vote shows nothing, because it may
     /// have lost the lease in a restart.</summary>
     public bool IsCertainlyRefused => RulesOutMajority(static reply => reply.IsRefusal)
-        || RulesOutMajority(static reply => reply.Answer is MasterResultCode.PlacedAgain
+        || RulesOutMajority(static reply => reply.Answer is MasterResultCode.Missing
             || reply is { IsRefusal: true, Answer: not MasterResultCode.NoVote });
 
     /// <summary>Why masters did not vote or answer.</summary>
@@ -104,8 +104,11 @@ internal sealed class RedlockQuorum
 
     public bool WasSentTo(int master) => _replies[master] is not { IsUnsent: true };
 
-    /// <summary>Whether a master lacked the lease, and has written it again.</summary>
-    public bool HasPlacedAgain(int master) => _replies[master] is { Answer: MasterResultCode.PlacedAgain };
+    /// <summary>Whether a master lacks the lease of an extension, and would accept it again.</summary>
+    public bool LacksLease(int master) => _replies[master] is { Answer: MasterResultCode.Missing };
+
+    /// <summary>Whether a master has timed out or failed.</summary>
+    public bool HasFailed(int master) => _replies[master] is { Answer: MasterResultCode.Unknown };
 
     /// <summary>How long until enough masters are free of other holders for a majority.</summary>
     public TimeSpan FreeIn()

@@ -38,7 +38,7 @@ internal static class LeaseVerbs
     public static readonly LeaseVerb Extend = new("EXTEND", 'E', LockAndFence, [.. Extension, Epoch])
     {
         Name = nameof(Extend),
-        Answers = [.. Place.Answers, Absent, PlacedAgain, MayBeEvicted, JournalBehind, Uncounted],
+        Answers = [.. Place.Answers, Absent, PlacedAgain, MayBeEvicted, JournalBehind, Uncounted, Missing],
         IsVote = true,
         Extends = true,
         RunsWhenFull = true,

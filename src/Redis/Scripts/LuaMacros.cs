@@ -32,9 +32,11 @@ internal static partial class LuaMacros
         ["JOURNAL_BEHIND"] = Result(MasterResultCode.JournalBehind),
         ["NO_VOTE"] = Result(MasterResultCode.NoVote),
         ["UNCOUNTED"] = Result(MasterResultCode.Uncounted),
+        ["MISSING"] = Result(MasterResultCode.Missing),
 
         // A script receives all its arguments as strings.
         ["REFUSE"] = Quoted((int)MissingLeasePolicy.Refuse),
+        ["REPORT"] = Quoted((int)MissingLeasePolicy.Report),
         ["PUT_BACK"] = Quoted((int)MissingLeasePolicy.PutBack),
         ["PLACE_IN_GRACE_PERIOD"] = Quoted((int)MissingLeasePolicy.PlaceInGracePeriod),
         ["PUT_BACK_GRANTED"] = Quoted((int)MissingLeasePolicy.PutBackGranted),

@@ -4,7 +4,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Redis.Tests;
 
-/// <summary>The cleanup of a refused extension arrives after another activation has counted its vote.</summary>
+/// <summary>Another activation counts the vote of a refused extension, which no late cleanup may remove.</summary>
 public sealed class LateCleanupTests
 {
     private static readonly StoreEffect Lease = LeaseWrites.Of(1) with { ReentrancyScope = Some.Scope("a") };

@@ -50,14 +50,14 @@ public sealed class QuorumTests
         Assert.False(Vote(3, Yes, Silent, Silent).IsCertainlyRefused);
         Assert.False(Vote(3, Yes, No(1), Silent).IsCertainlyRefused);
         Assert.True(Vote(3, Silent, No(1), No(1)).IsCertainlyRefused);
-        Assert.True(Vote(3, Yes, No(1), new(MasterResultCode.PlacedAgain)).IsCertainlyRefused);
+        Assert.True(Vote(3, Yes, No(1), new(MasterResultCode.Missing)).IsCertainlyRefused);
         Assert.True(Vote(3, Yes, new(MasterResultCode.NoVote), new(MasterResultCode.NoVote)).IsCertainlyRefused);
     }
 
     [Fact]
     public void Cleanup_IsNeededWhereNoMasterRefused()
     {
-        var vote = Vote(4, Yes, No(1), Silent, new MasterReply(MasterResultCode.PlacedAgain));
+        var vote = Vote(4, Yes, No(1), Silent, new MasterReply(MasterResultCode.Missing));
 
         Assert.Equal([false, true, false, false], Enumerable.Range(0, 4).Select(vote.HasRefused));
     }

@@ -59,7 +59,7 @@ public sealed class RedlockLossTests
     [RedisTheory]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Renewal_OfALeaseThatAMajorityLost_WithdrawsOnlyItsNewVotes(int flushed)
+    public async Task Renewal_OfALeaseThatAMajorityLost_LeavesOnlyItsOldVotes(int flushed)
     {
         await using var rig = await RedisRig.StartAsync(3);
         var service = rig.Service();

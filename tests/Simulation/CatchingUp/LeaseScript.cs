@@ -7,15 +7,16 @@ namespace LockActors.Simulation.CatchingUp;
 /// <summary>A model of the Lua verbs that place, extend, remove and revoke a lease on a quorum's master.</summary>
 internal static class LeaseScript
 {
-    /// <param name="mayPlaceAgain">Whether an extension writes a lease that is missing.</param>
-    public static MasterReply Run(LockKeys keys, Command command, bool mayPlaceAgain = true)
+    /// <param name="ifMissing">What an extension does if its lease is missing.</param>
+    public static MasterReply Run(
+        LockKeys keys, Command command, MissingLeasePolicy ifMissing = MissingLeasePolicy.Place)
     {
         var counter = keys.Counter;
         var answer = command.Kind switch
         {
             _ when IsRefusedByJournal(keys, command) => MasterResultCode.HeldByOther,
             CommandKind.Place => Place(keys, command),
-            CommandKind.Extend => Extend(keys, command, mayPlaceAgain),
+            CommandKind.Extend => Extend(keys, command, ifMissing),
             CommandKind.Remove => Remove(keys, command),
             _ => Revoke(keys, command),
         };
@@ -45,7 +46,7 @@ internal static class LeaseScript
         return MasterResultCode.Done;
     }
 
-    private static MasterResultCode Extend(LockKeys keys, Command command, bool mayPlaceAgain)
+    private static MasterResultCode Extend(LockKeys keys, Command command, MissingLeasePolicy ifMissing)
     {
         if (keys.Value == command.Replaces)
         {
@@ -68,8 +69,9 @@ internal static class LeaseScript
 
         var answer = keys.Value == LockReading.Placeholder ? MasterResultCode.NoVote
             : !keys.IsFree ? MasterResultCode.HeldByOther
-            : !mayPlaceAgain ? MasterResultCode.Absent
+            : ifMissing == MissingLeasePolicy.Refuse ? MasterResultCode.Absent
             : keys.Counter > command.Token && !keys.HasFirstToken(command.Token) ? MasterResultCode.FenceTooLow
+            : ifMissing == MissingLeasePolicy.Report ? MasterResultCode.Missing
             : MasterResultCode.PlacedAgain;
         if (answer == MasterResultCode.PlacedAgain)
         {

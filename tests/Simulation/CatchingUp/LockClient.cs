@@ -105,10 +105,10 @@ internal sealed class LockClient
             if (!round.Quorum.IsWon && round.Quorum.IsCertainlyRefused)
             {
                 _run.Checker.OnLost(grant);
-                await WithdrawAsync(extend, round.Quorum.HasPlacedAgain);
                 return;
             }
 
+            await round.PlaceWhereMissingAsync();
             pause = _simulator.Between(0.02, 0.2);
         }
 

@@ -39,12 +39,13 @@ internal sealed class RealScripts(RedisMaster master, IDatabase database, Master
     public string NameOf(string key) => _commands.NameOf(LockKey.Parse(key));
 
     /// <param name="role">A role of <c>young-masters.lua</c>, or null on a voter.</param>
-    public Task<MasterResultCode> RunAsync(Command command, string? role)
+    public Task<MasterResultCode> RunAsync(Command command, string? role, MissingLeasePolicy ifMissing)
     {
-        var call = Encode(command);
+        var call = Encode(command, ifMissing);
         if (role is not null)
         {
-            call = call.OnYoungMaster(role == "count" ? call.WithoutPlacing() : call, role, options.MaxTtl);
+            call = call.OnYoungMaster(
+                role == "count" ? call.With(MissingLeasePolicy.Refuse) : call, role, options.MaxTtl);
         }
 
         return RunAsync(call);
@@ -71,7 +72,7 @@ internal sealed class RealScripts(RedisMaster master, IDatabase database, Master
 
     private static LeaseId IdOf(string? lease) => LeaseId.TryParse(lease, out var id) ? id : default;
 
-    private LeaseCommand Encode(Command command)
+    private LeaseCommand Encode(Command command, MissingLeasePolicy ifMissing)
     {
         var key = LockKey.Parse(command.Key);
         var journal = CopyScript.JournalOf(command.Lease, command.Version);
@@ -93,7 +94,7 @@ internal sealed class RealScripts(RedisMaster master, IDatabase database, Master
         return command.Kind switch
         {
             CommandKind.Place => _commands.Place(key, effect),
-            CommandKind.Extend => _commands.Extend(key, effect, MissingLeasePolicy.Place),
+            CommandKind.Extend => _commands.Extend(key, effect, ifMissing),
             CommandKind.Remove => _commands.Remove(key, effect.Lease, TimeSpan.MaxValue),
             _ => _commands.Revoke(key, effect),
         };

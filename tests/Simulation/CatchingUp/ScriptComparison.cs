@@ -102,13 +102,15 @@ internal sealed class ScriptComparison(RealScripts real, int seed, ISet<string> 
     private async Task SendAsync()
     {
         var command = NextCommand(_random.Next(3) == 0 ? CommandKind.Extend : (CommandKind)_random.Next(4));
-        var (role, reply) = _random.Next(2) == 0 ? (null, LeaseScript.Run(_keys, command))
+        var isVoter = _random.Next(2) == 0;
+        var ifMissing = isVoter && _random.Next(3) == 0 ? MissingLeasePolicy.Report : MissingLeasePolicy.Place;
+        var (role, reply) = isVoter ? (null, LeaseScript.Run(_keys, command, ifMissing))
             : command.IsRemoval ? ("remove", YoungMasterScript.Remove(_keys, command))
             : command.Kind == CommandKind.Extend && _random.Next(2) == 0
                 ? ("count", YoungMasterScript.Count(_keys, command))
                 : ("write", YoungMasterScript.Write(_keys, command));
         _trail.Add($"{role} {command} for {command.Ttl}, journal {command.Version}, replaces {command.Replaces}");
-        CompareReplies(role ?? $"{command.Kind}", reply.Answer, await real.RunAsync(command, role));
+        CompareReplies(role ?? $"{command.Kind}", reply.Answer, await real.RunAsync(command, role, ifMissing));
     }
 
     private async Task CopyAsync()

@@ -16,6 +16,7 @@ public sealed class ScriptModelTests
         "Extend FenceTooLow", "Remove Done", "Remove Absent", "Revoke Done", "Revoke HeldByOther", "count Done",
         "count Uncounted", "count Absent", "write Done", "write NoVote", "remove Done", "copy True", "copy False",
         "delete True", "delete False", "block True", "block False", "repair True", "repair False",
+        "Extend Missing",
     ];
 
     [SkippableFact]

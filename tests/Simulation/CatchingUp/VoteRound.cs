@@ -34,6 +34,17 @@ internal sealed class VoteRound
 
     public Task AllRepliesAsync() => Task.WhenAll(_calls);
 
+    /// <summary>Writes the lease of an extension that has neither won nor been refused.</summary>
+    public async Task PlaceWhereMissingAsync()
+    {
+        if (!await IsWonAsync())
+        {
+            var lacking = Enumerable.Range(0, _links.Length)
+                .Where(at => Quorum.LacksLease(at) && _links[at].Status == VoterStatus.Voter);
+            await Task.WhenAll(lacking.Select(at => SendAsync(at, OnVoter)));
+        }
+    }
+
     private async Task RemoveAsync(int at, VoteRound? previous)
     {
         await (previous?._calls[at] ?? Task.CompletedTask);
@@ -57,7 +68,7 @@ internal sealed class VoteRound
     private async Task VoteAsync(int at)
     {
         var status = _links[at].Status;
-        var reply = status == VoterStatus.Voter ? await SendAsync(at, OnVoter)
+        var reply = status == VoterStatus.Voter ? await SendAsync(at, VoteOnVoter)
             : status != VoterStatus.Young ? MasterReply.Unknown
             : _command.Kind == CommandKind.Extend ? await SendAsync(at, YoungMasterScript.Count)
             : new(MasterResultCode.Absent);
@@ -68,9 +79,16 @@ internal sealed class VoteRound
         {
             _ = SendAsync(at, YoungMasterScript.Write);
         }
+        else if (reply.Answer == MasterResultCode.Missing && await IsWonAsync() && _links[at].RunId == _runIds[at])
+        {
+            _ = SendAsync(at, OnVoter);
+        }
     }
 
     private static MasterReply OnVoter(LockKeys keys, Command command) => LeaseScript.Run(keys, command);
+
+    private static MasterReply VoteOnVoter(LockKeys keys, Command command) =>
+        LeaseScript.Run(keys, command, MissingLeasePolicy.Report);
 
     private Task<MasterReply> SendAsync(int at, Func<LockKeys, Command, MasterReply> script)
     {

@@ -7,7 +7,7 @@ internal static class YoungMasterScript
 {
     public static MasterReply Count(LockKeys keys, Command extension)
     {
-        var reply = LeaseScript.Run(keys, extension, mayPlaceAgain: false);
+        var reply = LeaseScript.Run(keys, extension, MissingLeasePolicy.Refuse);
         if (reply.Answer != MasterResultCode.Done)
         {
             return reply;

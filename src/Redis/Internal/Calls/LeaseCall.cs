@@ -73,10 +73,10 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
         }
     }
 
-    /// <summary>Whether the round of this call has been told that the master has no vote.</summary>
+    /// <summary>Whether the round of this call has been told that the master gives no vote.</summary>
     public virtual bool HasAbstained => false;
 
-    /// <summary>Tells the round of this call that the master has no vote. The call stays in flight.</summary>
+    /// <summary>Tells the round of this call that the master gives no vote. The call stays in flight.</summary>
     /// <returns>Whether the other masters win the round; false if the call belongs to none.</returns>
     public virtual Task<bool> AbstainAsync(in MasterReply reply) => Task.FromResult(false);
 

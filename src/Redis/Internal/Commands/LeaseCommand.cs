@@ -58,12 +58,12 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>The most time that a lease can have left, or zero if the command does not check that.</summary>
     public TimeSpan Longest { get; init; }
 
-    /// <summary>The variant of an extension that does not write a missing lease.</summary>
-    public LeaseCommand WithoutPlacing()
+    /// <summary>The variant of an extension that has another policy for a missing lease.</summary>
+    public LeaseCommand With(MissingLeasePolicy ifMissing)
     {
         Invariant.Require(Extends);
         RedisValue[] values = [.. Values];
-        values[Verb.PositionOf(VerbArgument.IfMissing)] = (int)MissingLeasePolicy.Refuse;
+        values[Verb.PositionOf(VerbArgument.IfMissing)] = (int)ifMissing;
         return this with { Values = values };
     }
 

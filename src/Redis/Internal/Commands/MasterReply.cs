@@ -44,11 +44,11 @@ internal readonly record struct MasterReply(
     /// <summary>Creates a reply whose outcome is unknown.</summary>
     public static MasterReply Unanswered(string? cause) => new(MasterResultCode.Unknown, Cause: cause);
 
-    /// <summary>Whether the change was definitely not made.</summary>
+    /// <summary>Whether the master has refused the change.</summary>
     public bool IsRefusal =>
         Answer is not (MasterResultCode.Unknown or MasterResultCode.Done or MasterResultCode.PlacedAgain
             or MasterResultCode.OthersWait or MasterResultCode.Joined
-            or MasterResultCode.HasPermits or MasterResultCode.Uncounted);
+            or MasterResultCode.HasPermits or MasterResultCode.Uncounted or MasterResultCode.Missing);
 
     /// <summary>Parses <see cref="RedisScript.Done"/> or a code with two or three numbers. A reply that the
     /// verb cannot give is an unknown outcome.</summary>

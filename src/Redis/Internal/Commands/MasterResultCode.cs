@@ -47,4 +47,7 @@ internal enum MasterResultCode
     /// <summary>A recently restarted master extended a lease that was written to it after its restart. That is neither
     /// a vote nor a refusal.</summary>
     Uncounted = 13,
+
+    /// <summary>The master lacks the lease, and would accept it again. That is neither a vote nor a refusal.</summary>
+    Missing = 14,
 }

@@ -21,4 +21,8 @@ internal enum MissingLeasePolicy
     /// <summary>Writes the lease again, because it expired early on a replica. It ignores the tokens that an earlier
     /// lease has reserved since the data loss, of which a grace period issues none.</summary>
     PlaceInGracePeriod = 4,
+
+    /// <summary>Writes nothing, and replies <see cref="MasterResultCode.Missing"/> where <see cref="Place"/> would
+    /// write the lease.</summary>
+    Report = 5,
 }

@@ -187,6 +187,22 @@ internal sealed class RedisMaster : IAsyncDisposable
         }
     }
 
+    /// <summary>Writes the lease of an extension again once the other masters have won its round. The call stays in
+    /// flight meanwhile, so that a removal of the lease cannot overtake it.</summary>
+    private async Task PlaceIfWonAsync(LeaseCall call, MasterReply missing)
+    {
+        ClearTimeout(call);
+        if (await call.AbstainAsync(missing).ConfigureAwait(false) && !call.IsOver)
+        {
+            call.Command = call.Command.With(MissingLeasePolicy.Place);
+            Send(call);
+        }
+        else
+        {
+            End(call, missing);
+        }
+    }
+
     internal void SetTimeout(LeaseCall call, TimeSpan timeout) => _deadlines.Set(call, _time.Monotonic() + timeout);
 
     internal void ClearTimeout(LeaseCall call) => _deadlines.Remove(call);
@@ -287,7 +303,14 @@ internal sealed class RedisMaster : IAsyncDisposable
                 return;
             }
 
-            Outages.OnAnswer(hasWritten: !reply.IsRefusal && !call.Command.Lease.IsNone);
+            var isMissing = reply.Answer == MasterResultCode.Missing;
+            Outages.OnAnswer(hasWritten: !reply.IsRefusal && !isMissing && !call.Command.Lease.IsNone);
+            if (isMissing)
+            {
+                Follow(call, PlaceIfWonAsync(call, reply));
+                return;
+            }
+
             if (reply.IsRefusal && Guard is QuorumGuard { YoungCalls: var marking }
                 && (marking.TryWriteLater(call, reply) || marking.TryRepeatWithMark(call)))
             {

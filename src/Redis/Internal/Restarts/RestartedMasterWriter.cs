@@ -15,7 +15,7 @@ internal sealed class RestartedMasterWriter(RedisMaster master, TimeSpan marksTt
         var command = call.Command;
         if (command.Extends)
         {
-            call.Command = command.OnYoungMaster(command.WithoutPlacing(), "count", marksTtl);
+            call.Command = command.OnYoungMaster(command.With(MissingLeasePolicy.Refuse), "count", marksTtl);
             master.Send(call);
         }
         else
@@ -62,7 +62,8 @@ internal sealed class RestartedMasterWriter(RedisMaster master, TimeSpan marksTt
         var noVote = new MasterReply(MasterResultCode.NoVote, Fence: fence, Cause: whyNoVote());
         if (await call.AbstainAsync(noVote).ConfigureAwait(false) && !call.IsOver)
         {
-            call.Command = command.OnYoungMaster(command, "write", marksTtl);
+            var write = command.Extends ? command.With(MissingLeasePolicy.Place) : command;
+            call.Command = command.OnYoungMaster(write, "write", marksTtl);
             master.Send(call);
         }
         else

@@ -135,6 +135,7 @@ local function lease_verbs()
     if is_outdated and counter > first + 1 then counter = 0 end
     local has_successor = counter > first and recorded ~= first
     if has_successor then return {FENCE_TOO_LOW, 0, counter} end
+    if if_missing == REPORT then return {MISSING, 0, counter} end
     redis.call('SET', lock, lease, 'PX', ttl)
     verbs.raise(fence, counter, more, last, text, retention)
     return {PLACED_AGAIN, 0, counter}
