@@ -104,10 +104,11 @@ internal sealed class RedlockReader(
 
         var fence = states.Max(state => FenceRecord.TokenOf(state.Fence));
         var lease = states.Where(state => state.Held.Length > 0)
-            .GroupBy(state => IdentityOf(state.Held))
-            .Where(votes => votes.Count() + masterCount - states.Count >= majority)
-            .OrderByDescending(votes => votes.Count())
-            .Select(votes => Restore([.. votes], majority))
+            .GroupBy(state => state.Held)
+            .Select(same => (Votes: same.ToArray(), UnderAnyId: CountUnderAnyId(same.First(), states)))
+            .Where(value => value.UnderAnyId + masterCount - states.Count >= majority)
+            .OrderByDescending(value => value.Votes.Length)
+            .Select(value => Restore(value.Votes, value.UnderAnyId, majority))
             .FirstOrDefault(static restored => restored is not null);
         return new StoredState(IsKnown: true, lease, fence);
     }
@@ -119,7 +120,7 @@ internal sealed class RedlockReader(
     public static TimeSpan TimeLeftOf(MasterState[] votes, int majority)
     {
         var left = votes.Select(static vote => vote.Left).OrderDescending().Take(majority).Last();
-        if (!LeaseId.TryParse(votes[0].Held, out var id) || !id.IsOfGroup)
+        if (!votes[0].HasSharedLease(out var id))
         {
             return left;
         }
@@ -130,14 +131,25 @@ internal sealed class RedlockReader(
         return latest.Left > left ? latest.Left : left;
     }
 
-    /// <summary>The part of a lock's value that stays when a shared lease is claimed.</summary>
-    private static string IdentityOf(string held) =>
-        LeaseId.TryParse(held, out var lease) && lease.IsOfGroup ? held[..FenceRecord.IdentityDigits] : held;
-
-    /// <param name="underAnyId">The masters that have the lease. A claim may have reached only some of them.</param>
-    private static RestoredLease? Restore(MasterState[] underAnyId, int majority)
+    /// <summary>Counts the masters that have a master's value. A claim or an upgrade of a shared lease may have reached
+    /// only some masters, so its other ids count too.</summary>
+    private static int CountUnderAnyId(MasterState vote, IReadOnlyList<MasterState> states)
     {
-        MasterState[] votes = [.. underAnyId.GroupBy(static vote => vote.Held).MaxBy(static same => same.Count())!];
+        if (!vote.HasSharedLease(out var lease))
+        {
+            return states.Count(state => state.Held == vote.Held);
+        }
+
+        // A later token on another master may be that of the upgrade, which then had a majority and has ended.
+        var token = FenceRecord.FirstTokenOf(vote.Fence);
+        var countsUpgrade = states.All(state => state.HasUnderAnyId(lease) || state.Counter <= token);
+        return states.Count(state => state.HasUnderAnyId(lease) && (countsUpgrade || state.HasSharedLease(out _)));
+    }
+
+    /// <param name="votes">The masters that have the lease under one id.</param>
+    /// <param name="underAnyId">How many masters have the lease under any id.</param>
+    private static RestoredLease? Restore(MasterState[] votes, int underAnyId, int majority)
+    {
         var left = TimeLeftOf(votes, majority);
         var leases = votes
             .Select(vote => FenceRecord.LeaseOf(vote.Fence, vote.Held, left))
@@ -159,7 +171,7 @@ internal sealed class RedlockReader(
             .OrderBy(static journal => journal.Commit.Version).ToArray();
 
         // If no id is known to have a majority, the journal under another one may list further holders.
-        var mayLackHolders = votes.Length < majority && votes.Length < underAnyId.Length;
+        var mayLackHolders = votes.Length < majority && votes.Length < underAnyId;
         return found with
         {
             Lease = id,

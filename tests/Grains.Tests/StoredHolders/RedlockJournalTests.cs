@@ -1,4 +1,5 @@
 using LockActors.Actors;
+using LockActors.Engine;
 using LockActors.TestKit;
 using static LockActors.Grains.Tests.StoredHolders.ActorsOnOneStore;
 
@@ -155,6 +156,41 @@ public sealed class RedlockJournalTests
         Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(next, writer));
         await FailAsync(key);
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, writer));
+    }
+
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Reader_OnABareMajorityThatAFailedUpgradeHasSplit_IsRenewed(int upgraded)
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var owner = key.Activate();
+        var reader = await TakeAsync(owner, RequestFor(LockMode.Upgradeable));
+        await UntilAllAgreeAsync(key, reader);
+        await key.Masters[2].AskAsync("FLUSHALL");
+        await FailAsync(key, 1 - upgraded, 2);
+        Assert.True(LeaseId.TryParse(await key.Masters[0].GetAsync("lock:k"), out var shared));
+
+        // The store is called directly, because an actor would undo the upgrade.
+        var upgrade = new StoreEffect
+        {
+            Verb = StoreVerb.Replace,
+            Lease = reader,
+            Old = shared,
+            OldLeftAtMost = TimeSpan.MaxValue,
+            Token = new(owner.Fence.Value + 1_000_000),
+            TokenBlock = 1,
+            Ttl = Ttl,
+            Request = RequestId.New(),
+        };
+        Assert.NotEqual(StoreOutcome.Done, (await key.LastTable.Store.ReplaceAsync(owner.Key, upgrade)).Outcome);
+        await Poll.UntilAsync(
+            async () => await key.Masters[upgraded].GetAsync("lock:k") == reader.Reveal(), "the upgrade", Ttl / 5);
+        await key.CrashAsync();
+
+        await FailAsync(key);
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(key.Activate(), reader));
     }
 
     private static LockRequest RequestFor(LockMode mode) =>

@@ -144,6 +144,34 @@ public sealed class QuorumTests
         Assert.Equal((second.Token, first.TokenBlock), (lease.Token, lease.TokenBlock));
     }
 
+    /// <summary>Each letter is a master. It has the read lease (R), its upgrade (W), nothing (-), or only the fence
+    /// record of the upgrade (e). A master without a letter is silent.</summary>
+    [Theory]
+    [InlineData("WR-", 3, "R")]
+    [InlineData("RW-", 3, "R")]
+    [InlineData("WWR--", 5, "R")]
+    [InlineData("RWW", 3, "W")]
+    [InlineData("RWW-", 5, "W")]
+    [InlineData("WRe", 3, null)]
+    [InlineData("W--", 3, null)]
+    public void Judge_OfAnUpgrade_RestoresTheReadLeaseOnlyIfTheUpgradeHadNoMajority(
+        string masters, int masterCount, string? restored)
+    {
+        var (read, write) = ("00000001000000020003000000000000", "0000000100000002abcdefabcdefabcd");
+        var upgrade = State(write, 9) with { Fence = $"13|13|{write}|{Guid.NewGuid():N}|" };
+        var states = masters.Select(master => master switch
+        {
+            'R' => State(read, 9),
+            'W' => upgrade,
+            'e' => upgrade with { Held = "" },
+            _ => State("", 0),
+        });
+
+        var lease = RedlockReader.Judge([.. states], masterCount).Lease;
+
+        Assert.Equal(restored switch { "R" => read, "W" => write, _ => null }, lease?.Lease.Reveal());
+    }
+
     [Fact]
     public void Judge_OfALeaseOnAMinority_IsNoLeaseButItsTokenCounts()
     {

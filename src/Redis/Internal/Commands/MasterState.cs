@@ -68,6 +68,9 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
         return null;
     }
 
+    /// <summary>Whether the value is the id of a shared lease, as it is stored on a master of a quorum.</summary>
+    public bool HasSharedLease(out LeaseId lease) => LeaseId.TryParse(Held, out lease) && lease.IsOfGroup;
+
     /// <summary>Whether the master has a lease, also if it has been renamed or upgraded.</summary>
     public bool HasUnderAnyId(LeaseId lease) =>
         Held.StartsWith(lease.Reveal()[..FenceRecord.IdentityDigits], StringComparison.Ordinal);
