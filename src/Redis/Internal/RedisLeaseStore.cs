@@ -486,17 +486,19 @@ internal sealed class RedisLeaseStore
 
         // The script must see the read lease of an upgrade, which may have been undone.
         var older = Array.Find(stored, each => effect.Lease.IsIn(each.Lease)) ?? first;
-        var policy = effect.IsGrantedExclusive ? MissingLeasePolicy.PutBackGranted : MissingLeasePolicy.PutBack;
         return await IsInGracePeriodAsync(key).ConfigureAwait(false) switch
         {
-            true => await PutAsync(effect with { LastEnded = older.Lease }, policy).ConfigureAwait(false),
+            true => await PutAsync(effect with { LastEnded = older.Lease }, MissingLeasePolicy.PutBack)
+                .ConfigureAwait(false),
             false => reply,
             null => UnansweredProbe,
         };
 
         async ValueTask<StoreReply> RestoreAsync()
         {
-            var putBack = await _master.RunAsync(Reclaim(effect, MissingLeasePolicy.PutBack), Timeout)
+            // Only the restore that follows a read replaces the read lock of an upgrade whatever its counter is.
+            var usual = effect with { IsGrantedExclusive = false };
+            var putBack = await _master.RunAsync(Reclaim(usual, MissingLeasePolicy.PutBack), Timeout)
                 .ConfigureAwait(false);
             if (putBack.Answer != MasterResultCode.Absent)
             {
@@ -504,7 +506,7 @@ internal sealed class RedisLeaseStore
             }
 
             // It expired early, unless Redis has a later lease: the replica's clock is ahead, or it missed renewals.
-            var placed = await PutAsync(effect, MissingLeasePolicy.PlaceInGracePeriod).ConfigureAwait(false);
+            var placed = await PutAsync(effect, MissingLeasePolicy.Place).ConfigureAwait(false);
             return placed.Refusal.Kind == StoreRefusalKind.FenceTooLow ? Reply(putBack) : placed;
         }
 
@@ -524,7 +526,7 @@ internal sealed class RedisLeaseStore
     {
         var command = WaitQueue is { } queue && effect.Lease.IsOfGroup
             ? _commands.ExtendShared(key, effect, queue, ifMissing, isReclaim)
-            : _commands.Extend(key, effect, ifMissing);
+            : _commands.Extend(key, effect, ifMissing, isReclaim);
         return isReclaim ? command with { IsReclaim = true } : command;
     }
 

@@ -9,7 +9,7 @@ namespace LockActors.Redis.Scripts;
 internal static class LeaseVerbs
 {
     private static readonly VerbArgument[] Extension =
-        [Lease, Ttl, Last, Text, Retention, More, Longest, IfMissing, Old, Former, MostLeft];
+        [Lease, Ttl, Last, Text, Retention, More, Longest, IfMissing, Old, IsReclaim, IsGranted, Former, MostLeft];
 
     /// <summary>Writes a lease, or replaces an old one.</summary>
     public static readonly LeaseVerb Place = new(

@@ -38,8 +38,6 @@ internal static partial class LuaMacros
         ["REFUSE"] = Quoted((int)MissingLeasePolicy.Refuse),
         ["REPORT"] = Quoted((int)MissingLeasePolicy.Report),
         ["PUT_BACK"] = Quoted((int)MissingLeasePolicy.PutBack),
-        ["PLACE_IN_GRACE_PERIOD"] = Quoted((int)MissingLeasePolicy.PlaceInGracePeriod),
-        ["PUT_BACK_GRANTED"] = Quoted((int)MissingLeasePolicy.PutBackGranted),
         ["ANY"] = Quoted(VerbArguments.Any),
         ["ANY_EPOCH"] = Quoted(VerbArguments.AnyEpoch),
         ["NO_WAIT"] = Quoted(VerbArguments.NoWait),

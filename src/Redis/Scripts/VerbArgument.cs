@@ -21,6 +21,8 @@ internal enum VerbArgument
 
     // The conditions of an extension or a removal.
     IfMissing,
+    IsReclaim,
+    IsGranted,
     More,
     Longest,
     Former,

@@ -275,7 +275,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await RemoveAsync(outdated.Lease);
 
         Assert.Equal(MasterResultCode.FenceTooLow, (await ExtendAsync(Second, MissingLeasePolicy.Place)).Answer);
-        var reply = await ExtendAsync(Second, MissingLeasePolicy.PlaceInGracePeriod);
+        var reply = await ExtendAsync(Second, MissingLeasePolicy.Place, isReclaim: true);
 
         Assert.Equal(isRestored ? MasterResultCode.PlacedAgain : MasterResultCode.FenceTooLow, reply.Answer);
         var record = (string)(await _plain.StringGetAsync("{lock:script}:fence"))!;
@@ -289,7 +289,7 @@ public sealed partial class ScriptTests : IAsyncLifetime
         await PlaceAsync(later);
         await RemoveAsync(later.Lease);
 
-        var reply = await ExtendAsync(First, MissingLeasePolicy.PlaceInGracePeriod);
+        var reply = await ExtendAsync(First, MissingLeasePolicy.Place, isReclaim: true);
 
         Assert.Equal(MasterResultCode.FenceTooLow, reply.Answer);
     }
@@ -346,8 +346,8 @@ public sealed partial class ScriptTests : IAsyncLifetime
 
     private Task<MasterReply> PlaceAsync(StoreEffect effect) => RunAsync(_commands.Place(Key, effect));
 
-    private Task<MasterReply> ExtendAsync(StoreEffect effect, MissingLeasePolicy ifMissing) =>
-        RunAsync(_commands.Extend(Key, effect, ifMissing));
+    private Task<MasterReply> ExtendAsync(StoreEffect effect, MissingLeasePolicy ifMissing, bool isReclaim = false) =>
+        RunAsync(_commands.Extend(Key, effect, ifMissing, isReclaim));
 
     private async Task<MasterResultCode> UndoAsync(StoreEffect placing) => (await RunAsync(
         _commands.Remove(Key, placing.Lease, TimeSpan.MaxValue, placing.Fence.Value))).Answer;

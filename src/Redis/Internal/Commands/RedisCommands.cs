@@ -19,9 +19,10 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         : Placing(key, effect, ArgumentsOfPlace(LeaseVerbs.Place, key, effect));
 
     /// <summary>Extends a lease, or checks that it exists.</summary>
-    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing)
+    /// <param name="isReclaim">Whether it restores the lease in a grace period.</param>
+    public LeaseCommand Extend(LockKey key, in StoreEffect effect, MissingLeasePolicy ifMissing, bool isReclaim = false)
     {
-        var arguments = ArgumentsOfExtend(LeaseVerbs.Extend, effect, ifMissing);
+        var arguments = ArgumentsOfExtend(LeaseVerbs.Extend, effect, ifMissing, isReclaim);
         arguments[Arg.Epoch] = EpochOf(effect.OldEpoch, effect.KnownHolds);
         return Extending(key, effect, ifMissing, arguments);
     }
@@ -143,12 +144,12 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     public LeaseCommand ExtendShared(
         LockKey key, in StoreEffect effect, SharedWaitQueue queue, MissingLeasePolicy ifMissing, bool isReclaim = false)
     {
-        var arguments = ArgumentsOfExtend(LeaseVerbs.ExtendShared, effect, ifMissing);
+        var arguments = ArgumentsOfExtend(LeaseVerbs.ExtendShared, effect, ifMissing, isReclaim);
         arguments[Arg.Ticket] = queue.Ticket;
         arguments[Arg.Channel] = queue.Channel;
         arguments[Arg.Limit] = LimitOf(effect);
         arguments[Arg.Quotas] = Quotas(effect);
-        arguments[Arg.InUse] = isReclaim ? effect.PermitsInUse : VerbArguments.Any;
+        arguments[Arg.InUse] = isReclaim ? effect.PermitsInUse : 0;
         arguments[Arg.Shortens] = effect.Shortens ? 1 : 0;
         arguments[Arg.HoldersLimit] = effect.HoldersLimit;
         return Extending(key, effect, ifMissing, arguments);
@@ -209,7 +210,8 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
         _ => _keys.AllOf(key),
     };
 
-    private VerbArguments ArgumentsOfExtend(LeaseVerb verb, in StoreEffect effect, MissingLeasePolicy ifMissing) =>
+    private VerbArguments ArgumentsOfExtend(
+        LeaseVerb verb, in StoreEffect effect, MissingLeasePolicy ifMissing, bool isReclaim = false) =>
         new(verb)
         {
             [Arg.Lease] = ValueOf(effect.Lease),
@@ -222,9 +224,9 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             // A write that depends on its epoch brings a master that lags behind to the same one as the rest.
             [Arg.More] = effect.OldEpoch == 0 ? effect.MoreTokens : 0,
             [Arg.Longest] = effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
-            [Arg.Old] = ifMissing is MissingLeasePolicy.PutBack or MissingLeasePolicy.PutBackGranted
-                ? ValueOf(effect.LastEnded)
-                : RedisValue.EmptyString,
+            [Arg.Old] = ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
+            [Arg.IsReclaim] = isReclaim ? 1 : 0,
+            [Arg.IsGranted] = isReclaim && effect.IsGrantedExclusive ? 1 : 0,
             [Arg.Former] = ValueOf(effect.Old),
             [Arg.MostLeft] = LeftAtMost(effect.OldLeftAtMost),
         };

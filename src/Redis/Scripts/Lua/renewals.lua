@@ -65,6 +65,8 @@ local function lease_verbs()
   -- If Redis does not have the lease:
   --   if_missing: a MissingLeasePolicy.
   --   old: a lease that ended before this one and may be replaced, or empty.
+  --   is_reclaim: 1 in a grace period, which issues none of the tokens that an earlier lease has reserved.
+  --   is_granted: 1 if the caller has granted this exclusive lease, as for drop_ended() in shared-leases.lua.
   -- If the lease gets a new id:
   --   former, most_left: its previous id, which is replaced (or empty), and the most time that it may have left.
   -- If another process may have claimed the lease:
@@ -72,7 +74,7 @@ local function lease_verbs()
   --     master that has missed the repeated write of a lease gets its token.
   function verbs.extend(
       lock, fence, lease, ttl, last, text, retention, more, longest,
-      if_missing, old,
+      if_missing, old, is_reclaim, is_granted,
       former, most_left,
       epoch)
     local held = redis.pcall('GET', lock)
@@ -112,9 +114,8 @@ local function lease_verbs()
     end
 
     -- The lock has another value. Only a lease that is put back replaces one, and only one that is known to have ended.
-    local is_granted = if_missing == PUT_BACK_GRANTED
-    local puts_back = is_granted or if_missing == PUT_BACK
-    if held and puts_back and shared_verbs().drop_ended(lock, fence, text, old, is_granted) then
+    local puts_back = if_missing == PUT_BACK
+    if held and puts_back and shared_verbs().drop_ended(lock, fence, text, old, is_granted == '1') then
       held, known, counter = false, read_fence(fence)
     end
     if held and not (puts_back and held == old) then return {HELD_BY_OTHER, redis.call('PTTL', lock), counter} end
@@ -131,7 +132,7 @@ local function lease_verbs()
     local recorded = verbs.first_token(known)
     -- An earlier lease that was restored from outdated memory has reserved these tokens, which a grace period keeps
     -- from being issued. The mark of a revoke is only one above the token.
-    local is_outdated = if_missing == PLACE_IN_GRACE_PERIOD and recorded and recorded < first
+    local is_outdated = is_reclaim == '1' and recorded and recorded < first
     if is_outdated and counter > first + 1 then counter = 0 end
     local has_successor = counter > first and recorded ~= first
     if has_successor then return {FENCE_TOO_LOW, 0, counter} end

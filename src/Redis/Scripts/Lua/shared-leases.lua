@@ -274,13 +274,13 @@ function shared_verbs()
   -- its own service, which may be its successor.
   -- A second result of true says that the lease has its last quota, and the very tokens up to last.
   -- quotas: those that this service wants, or 0 to keep its current one.
-  -- in_use: in a grace period, the permits that its holders have; otherwise ANY. They are restored even beyond the
+  -- in_use: in a grace period, the permits that its holders have; otherwise 0. They are restored even beyond the
   --   limit, because the surplus belongs to leases whose release Redis has lost.
   -- shortens: 1 if the TTL replaces a longer one, provided that the lease still has its former id.
   -- holders_limit: the fixed limit of its holders, -1 if they have none, or 0 if that is unknown.
   function verbs.extend(
-      lock, fence, wait_queue, lease, ttl, last, text, retention, more, longest, if_missing, old, former, most_left,
-      ticket, channel, limit, quotas, in_use, shortens, holders_limit)
+      lock, fence, wait_queue, lease, ttl, last, text, retention, more, longest, if_missing, old, is_reclaim,
+      is_granted, former, most_left, ticket, channel, limit, quotas, in_use, shortens, holders_limit)
     local now, all, stored_limit = read_shares(lock)
     local limit, asks_mixed = read_limit(limit)
     in_use, holders_limit = tonumber(in_use), tonumber(holders_limit)
@@ -307,7 +307,7 @@ function shared_verbs()
       end
       local fits = stored_limit == 0 or in_use > 0
         or (not own and permits > 0 and permits_taken(all) + permits <= limit and not find_renamed(all, lease))
-      if not own and in_use == tonumber(ANY) and has_lease_of_service(all, lease, old) then fits = false end
+      if not own and is_reclaim == '0' and has_lease_of_service(all, lease, old) then fits = false end
       if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end
@@ -336,7 +336,8 @@ function shared_verbs()
       reply = true
     else
       reply = lease_verbs().extend(
-        lock, fence, lease, ttl, last, text, retention, more, longest, if_missing, old, former, most_left)
+        lock, fence, lease, ttl, last, text, retention, more, longest, if_missing, old, is_reclaim, is_granted, former,
+        most_left)
       if shortens and reply == true then redis.call('PEXPIRE', lock, ttl) end
       if tonumber(ttl) > CHECK_ONLY_TTL and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
       -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.

@@ -108,8 +108,8 @@ local function queue_verbs()
 
   -- Enters the queue, and checks with extend() that another process's lease still exists.
   function verbs.await(
-      lock, fence, wait_queue, lease, ttl, last, text, retention, more, longest, if_missing, old, former, most_left,
-      ticket, waited)
+      lock, fence, wait_queue, lease, ttl, last, text, retention, more, longest, if_missing, old, is_reclaim,
+      is_granted, former, most_left, ticket, waited)
     local now = now_ms()
     if now and redis.pcall('GET', lock) ~= 'turn:' .. ticket then
       local others = live_entries(wait_queue, now, ticket)
@@ -117,7 +117,8 @@ local function queue_verbs()
       write(wait_queue, others)
     end
     return lease_verbs().extend(
-      lock, fence, lease, ttl, last, text, retention, more, longest, if_missing, old, former, most_left)
+      lock, fence, lease, ttl, last, text, retention, more, longest, if_missing, old, is_reclaim, is_granted, former,
+      most_left)
   end
 
   -- Removes a lease under the same conditions as remove(), and reserves the lock for the first entry.
