@@ -46,4 +46,14 @@ public readonly record struct RenewReply(
 
     /// <summary>The time on the monotonic clock at which the holder must treat the renewed lease as expired.</summary>
     public TimeSpan ValidUntil => Drift.HolderDeadline(CountedFrom, ValidFor);
+
+    /// <summary>Whether another reply has the same values, whatever the mode of its lock.</summary>
+    /// <param name="other">The other reply.</param>
+    public bool Equals(RenewReply other) =>
+        (Outcome, ValidFor, CountedFrom, Reason, Violation, Cause, MayKeep, Token, IsOverloaded)
+        == (other.Outcome, other.ValidFor, other.CountedFrom, other.Reason, other.Violation, other.Cause,
+            other.MayKeep, other.Token, other.IsOverloaded);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Outcome, ValidFor, CountedFrom, Reason);
 }

@@ -38,6 +38,31 @@ public sealed class UpgradeableLockTests : IDisposable
         Assert.Equal(cameFirst, raises.IsHeld);
     }
 
+    [Fact]
+    public async Task Resume_OfAWriterWhoseLeaseIsRenewedAsAReadLock_ReleasesThatLock()
+    {
+        await using var raises = await _client.AcquireAsync(Some.Key, new() { Mode = LockMode.Upgradeable });
+        Assert.True(await raises.TryUpgradeAsync().AsTask().Soon());
+        var saved = await raises.DetachAsync();
+        _service.OnRenew = ttl => new(_service.Renewed(ttl) with { IsUpgradeable = true });
+
+        Assert.Null(await _client.TryResumeAsync(saved));
+
+        Assert.Single(_service.Releases);
+    }
+
+    /// <summary>A program of release 0.10 may compare the reply for an upgradeable lock with one that it has built.
+    /// </summary>
+    [Fact]
+    public void Renewal_OfAReadLock_EqualsAReplyWithTheSamePublicValues()
+    {
+        var built = _service.Renewed(TimeSpan.FromSeconds(30));
+        var received = built with { IsUpgradeable = true };
+
+        Assert.Equal((built, built.GetHashCode()), (received, received.GetHashCode()));
+        Assert.NotEqual(built, received with { ValidFor = TimeSpan.FromSeconds(29) });
+    }
+
     /// <summary>A service that took over knows a reader from its first renewal on.</summary>
     [Theory]
     [InlineData(false)]

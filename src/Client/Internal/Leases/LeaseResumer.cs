@@ -55,12 +55,6 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
                 : reply.Violation);
         }
 
-        if (reply.IsUpgradeable && saved.Mode == LockMode.Exclusive)
-        {
-            // The store has lost the upgrade, and other readers may share the lock.
-            return null;
-        }
-
         if (reply.Outcome == RenewOutcome.Lost)
         {
             if (MayHaveExpired(saved, reply.Reason) && _expiries.TryAdmit(out var others))
@@ -80,6 +74,14 @@ internal sealed class LeaseResumer(ClientRuntime runtime, LockClientOptions clie
             ValidFor = reply.ValidFor,
             CountedFrom = reply.CountedFrom,
         };
+        if (reply.IsUpgradeable && saved.Mode == LockMode.Exclusive)
+        {
+            // The store has lost the upgrade. The read lock that was renewed instead would keep writers out.
+            var release = LeaseRelease.SendAsync(runtime, new(grant, hold, options.Context) { IsSaved = true });
+            BackgroundWork.Watch(release.AsTask(), runtime.Log.BackgroundWorkFailed);
+            return null;
+        }
+
         return new HeldLease(runtime, grant, hold, options)
         {
             IsSaved = true,
