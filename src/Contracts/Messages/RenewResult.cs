@@ -51,11 +51,14 @@ public sealed record RenewResult
     [Id(9)]
     internal long Token { get; init; }
 
-    /// <inheritdoc cref="RenewReply.IsUpgradeable"/>
+    /// <summary>Whether the lease is held as an upgradeable read lock. If a renewal that was sent after an upgrade says
+    /// so, the store has lost that upgrade, and the caller must stop writing. It is false from a silo that does not
+    /// know this field.</summary>
     [Id(10)]
-    internal bool IsUpgradeable { get; init; }
+    public bool IsUpgradeable { get; init; }
 
-    /// <summary>Whether another result has the same values in its public properties.</summary>
+    /// <summary>Whether another result has the same values in its public properties, apart from
+    /// <see cref="IsUpgradeable"/>.</summary>
     /// <param name="other">The other result.</param>
     public bool Equals(RenewResult? other) => other is not null && PublicValues() == other.PublicValues();
 

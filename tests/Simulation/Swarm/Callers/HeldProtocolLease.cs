@@ -9,6 +9,7 @@ internal sealed class HeldProtocolLease(
 {
     private GrantNotice _grant = grant;
     private TimeSpan _validUntil = EndOfValidity(sentAt, grant.ValidFor);
+    private bool _isUpgraded;
     private bool _isOver;
 
     public override long Token => _grant.Token;
@@ -56,6 +57,7 @@ internal sealed class HeldProtocolLease(
         }
 
         _grant = writer;
+        _isUpgraded = true;
         _validUntil = EndOfValidity(upgradeSentAt, writer.ValidFor);
         return true;
     }
@@ -87,10 +89,11 @@ internal sealed class HeldProtocolLease(
             return;
         }
 
+        var isWriter = _isUpgraded;
         var result = await Protocol.RetryAsync(
             () => Protocol.LockGrain.RenewAsync(_grant.LeaseId, call.Ttl),
             static result => result.Outcome == RenewOutcome.Unavailable);
-        if (result.Outcome != RenewOutcome.Renewed)
+        if (result.Outcome != RenewOutcome.Renewed || (isWriter && result.IsUpgradeable))
         {
             _isOver = true;
         }
