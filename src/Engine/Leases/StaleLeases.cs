@@ -36,26 +36,16 @@ internal struct StaleLeases
             }
             : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch);
         Add(entry with { KnownHolds = knownHolds, MustFollowRestore = mustFollowRestore });
-        if (lease.IsShortening && isOursToRemove)
-        {
-            // Both ids are this process's own, and a failed extension may have prolonged either.
-            Add(new(lease.Former, lease.LatestExpiry, Guarded: false));
-        }
-        else if (!lease.Former.IsNone)
-        {
-            var formerEpoch = lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade;
-            var former = new Entry(lease.Former, lease.Deadline, Guarded: true, formerEpoch);
-            Add(former with { MustFollowRestore = mustFollowRestore });
-        }
+        AddFormerId(lease, isOursToRemove, mustFollowRestore);
     }
 
     /// <summary>Adds a lease that was revoked, whatever holders it has elsewhere. The removal of an exclusive one
     /// raises the fencing counter, so that no activation that has loaded it restores it in a grace period.</summary>
     public void AddRevoked(in Lease lease)
     {
-        var at = Count;
-        Add(lease, isOursToRemove: true, hasHolds: false, knownHolds: null, mustFollowRestore: false);
-        _entries![at] = _entries[at] with { UnsharedEpoch = lease.Epoch.Exists ? Epoch.Unmatched : Epoch.None };
+        var unshared = lease.Epoch.Exists ? Epoch.Unmatched : Epoch.None;
+        Add(new(lease.Id, lease.LatestExpiry, Guarded: false) { UnsharedEpoch = unshared });
+        AddFormerId(lease, isOursToRemove: true, mustFollowRestore: false);
     }
 
     /// <summary>Records that a released lease may have been extended by a call in flight. A guarded entry keeps its
@@ -127,6 +117,22 @@ internal struct StaleLeases
             {
                 _entries.RemoveAt(i);
             }
+        }
+    }
+
+    /// <summary>Adds the id that the store may still have for a lease that was being renamed, if there is one.</summary>
+    private void AddFormerId(in Lease lease, bool isOursToRemove, bool mustFollowRestore)
+    {
+        if (lease.IsShortening && isOursToRemove)
+        {
+            // Both ids are this process's own, and a failed extension may have prolonged either.
+            Add(new(lease.Former, lease.LatestExpiry, Guarded: false));
+        }
+        else if (!lease.Former.IsNone)
+        {
+            var formerEpoch = lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade;
+            var former = new Entry(lease.Former, lease.Deadline, Guarded: true, formerEpoch);
+            Add(former with { MustFollowRestore = mustFollowRestore });
         }
     }
 
