@@ -13,39 +13,45 @@ internal sealed class RedlockReader(
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
+    private readonly SplitLeaseMerger _merger = new(masters, commands, options);
+
     private int Majority => RedlockQuorum.MajorityOf(masters.Length);
 
     /// <summary>Reads the lock from the masters. The votes of a failed round disappear quickly and a lease does not, so
-    /// an ambiguous result is read again for a third of a second.</summary>
+    /// an ambiguous result is read again for a third of a second. A shared lease that still has several ids is merged.
+    /// </summary>
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var load = commands.Load(key);
         var pause = FirstPause;
         for (var reads = 1; ; reads++)
         {
-            var states = await AskAllAsync(load).ConfigureAwait(false);
+            var answers = await AskAllAsync(load).ConfigureAwait(false);
+            var states = Array.ConvertAll(answers, static answer => answer.State);
             var state = Judge(states, masters.Length);
             if (state.Lease is not { } lease || VotesFor(lease.Lease, states) >= Majority)
             {
                 return state;
             }
 
-            if (reads == MaxReads)
+            if (reads < MaxReads)
+            {
+                await Task.Delay(pause, time).ConfigureAwait(false);
+                pause *= 2;
+            }
+            else if (reads > MaxReads || !await _merger.TryMergeAsync(key, lease.Lease, answers).ConfigureAwait(false))
             {
                 // A guess could report a valid lock as lost, and no grant or renewal can win meanwhile.
                 return CountPossibleLeases(states) > 1
                     ? StoredState.Unanswered("the masters that answer have different leases")
                     : state;
             }
-
-            await Task.Delay(pause, time).ConfigureAwait(false);
-            pause *= 2;
         }
     }
 
     /// <summary>Reads the masters, and waits for a majority but not for a slow minority. The first call also connects,
     /// so it has the longer command timeout.</summary>
-    private async Task<MasterState[]> AskAllAsync(LeaseCommand load)
+    private async Task<MasterAnswer[]> AskAllAsync(LeaseCommand load)
     {
         var asked = masters.Select(master => master.LoadAsync(load, master.TimeFor(options.CommandTimeout)).AsTask())
             .ToList();
@@ -60,8 +66,11 @@ internal sealed class RedlockReader(
 
         return Answers();
 
-        MasterState[] Answers() =>
-            [.. asked.Where(task => task.IsCompletedSuccessfully).Select(task => task.Result).OfType<MasterState>()];
+        MasterAnswer[] Answers() =>
+        [
+            .. masters.Zip(asked).Where(static each => each.Second is { IsCompletedSuccessfully: true, Result: { } })
+                .Select(static each => new MasterAnswer(each.First, each.Second.Result!.Value)),
+        ];
     }
 
     private static int VotesFor(LeaseId lease, MasterState[] states) =>

@@ -101,6 +101,31 @@ public sealed class RedlockJournalTests
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(hasOwnerCrashed ? key.Activate() : owner, holder));
     }
 
+    [RedisTheory]
+    [InlineData(LockMode.Semaphore)]
+    [InlineData(LockMode.Shared)]
+    public async Task Holder_AfterFailedClaimsHaveLeftAnotherIdOnEachMaster_IsRenewedAndKeepsOthersOut(LockMode mode)
+    {
+        await using var key = await StartAsync(StoreKind.Redlock);
+        var holder = await TakeAsync(key.Activate(), RequestFor(mode));
+        await UntilAllAgreeAsync(key, holder);
+        var (first, second) = (key.Activate(), key.Activate());
+        await second.LoadAsync();
+        await ClaimOnOneMasterAsync(key, first, holder, master: 0);
+        await FailAsync(key, 0, 2);
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(second, holder));
+        await key.CrashAsync();
+        await FailAsync(key);
+        var ids = await Task.WhenAll(key.Masters.Select(static master => master.GetAsync("lock:k")));
+        Assert.Equal(3, ids.Distinct().Count());
+
+        var next = key.Activate();
+
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(next, holder));
+        var rival = mode == LockMode.Semaphore ? Permit(2) with { Permits = 2 } : RequestFor(LockMode.Exclusive);
+        Assert.Equal(LockOutcome.Busy, (await next.AcquireAsync(rival)).Outcome);
+    }
+
     [RedisFact]
     public async Task Holder_AtAnOutdatedOwnerWhileAMasterFails_IsNotLost()
     {
@@ -113,7 +138,8 @@ public sealed class RedlockJournalTests
 
         await FailAsync(key, 2);
 
-        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(outdated, two));
+        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(outdated, two));
+        Assert.Equal(LockOutcome.Busy, (await outdated.AcquireAsync(Permit(2))).Outcome);
         await FailAsync(key);
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(outdated, two));
     }

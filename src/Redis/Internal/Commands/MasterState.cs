@@ -75,6 +75,10 @@ internal readonly record struct MasterState(string Held, TimeSpan Left, string F
     public bool HasUnderAnyId(LeaseId lease) =>
         Held.StartsWith(lease.Reveal()[..FenceRecord.IdentityDigits], StringComparison.Ordinal);
 
+    /// <summary>Whether a lease id is the lock's value, or occurs in one of its journals.</summary>
+    public bool Mentions(LeaseId lease) => Held == lease.Reveal()
+        || (Journals ?? []).Any(journal => journal.Text?.Contains(lease.Reveal(), StringComparison.Ordinal) == true);
+
     /// <summary>The holder journal of a quorum's lease as it is stored; null if there is none.</summary>
     public JournalReading? CopyJournalOf(LeaseId lease) =>
         Journals is [({ } text, var left)] && StoredJournal.Of(text, lease) is { } journal
