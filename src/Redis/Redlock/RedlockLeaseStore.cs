@@ -299,12 +299,13 @@ internal sealed class RedlockLeaseStore
     }
 
     /// <summary>Writes the lease of an extension that has not won to the masters that lack it, unless the lease is
-    /// lost. These votes are never withdrawn, because another activation may count them for a renewal.</summary>
+    /// lost or no master has shown it. These votes are never withdrawn, because another activation may count them for a
+    /// renewal.</summary>
     /// <returns>The masters that have written the lease.</returns>
     private async Task<RedisMaster[]> PlaceWhereMissingAsync(RedlockRound round, StoreEffect effect, TimeSpan timeout)
     {
         var lacking = round.Read(quorum => _masters.Where((_, at) => quorum.LacksLease(at)).ToArray());
-        if (lacking.Length == 0
+        if (lacking.Length == 0 || round.Read(static quorum => quorum.HasNoTraceOfLease)
             || (round.Read(static quorum => quorum.IsCertainlyRefused)
                 && !await IsOnlyChangedAsync(round, effect, lacking, timeout).ConfigureAwait(false)))
         {

@@ -43,6 +43,12 @@ internal sealed class RedlockQuorum
         || RulesOutMajority(static reply => reply.Answer is MasterResultCode.Missing
             || reply is { IsRefusal: true, Answer: not MasterResultCode.NoVote });
 
+    /// <summary>Whether no master has the lease of an extension, or a value that may be that lease under another id or
+    /// in another epoch. The silent masters may have it, or it may have been released.</summary>
+    public bool HasNoTraceOfLease => !_replies.Any(static reply => reply?.Answer
+        is MasterResultCode.Done or MasterResultCode.Uncounted or MasterResultCode.HeldByOther
+        or MasterResultCode.FenceTooLow);
+
     /// <summary>Why masters did not vote or answer.</summary>
     public IReadOnlyList<string> Causes => [.. _replies.Select(static reply => reply?.Cause).OfType<string>()];
 

@@ -87,6 +87,23 @@ public sealed class MissingLeaseTests
         Assert.Equal(Renewal.Lease.Reveal(), await rig.Servers[2].GetAsync(LockName));
     }
 
+    /// <summary>The lease was released elsewhere. Each master that is written would count for the next renewal.
+    /// </summary>
+    [RedisFact]
+    public async Task Renewals_OfALeaseThatNoAnsweringMasterHas_DoNotBringItBack()
+    {
+        await using var rig = await RedisRig.StartAsync(3);
+        var store = await StoreAsync(rig, [null, null, null], new SimClock());
+        await rig.Servers[0].AskAsync("ACL SETUSER default -evalsha -eval");
+        await rig.Servers[1].AskAsync("ACL SETUSER default -evalsha -eval");
+        Assert.Equal(StoreOutcome.Failed, (await store.ExtendAsync(Key, Renewal)).Outcome);
+
+        await rig.Servers[1].AskAsync("ACL SETUSER default +@all");
+
+        Assert.Equal(StoreOutcome.Refused, (await store.ExtendAsync(Key, Renewal)).Outcome);
+        Assert.Null(await rig.Servers[2].GetAsync(LockName));
+    }
+
     [RedisFact]
     public async Task Release_BeforeARenewalHasWrittenTheMissingLease_LeavesItOnNoMaster()
     {

@@ -37,7 +37,7 @@ internal sealed class VoteRound
     /// <summary>Writes the lease of an extension that has neither won nor been refused.</summary>
     public async Task PlaceWhereMissingAsync()
     {
-        if (!await IsWonAsync())
+        if (!await IsWonAsync() && !Quorum.HasNoTraceOfLease)
         {
             var lacking = Enumerable.Range(0, _links.Length)
                 .Where(at => Quorum.LacksLease(at) && _links[at].Status == VoterStatus.Voter);
