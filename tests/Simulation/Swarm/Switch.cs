@@ -109,8 +109,8 @@ internal enum Switch
     SingleRedis,
 
     /// <summary>All silos choose the same id when they claim a shared lease, as two otherwise do once in 32,768 times.
-    /// It has no effect in a store without journals, or one that loses data, for which SAFETY assumes different ids.
-    /// </summary>
+    /// It has no effect on a quorum, in a store without journals, or in one that loses data, for which SAFETY assumes
+    /// different ids.</summary>
     SameClaimIds,
 
     /// <summary>The store is the product's own for one Redis, with its Lua scripts, instead of a model.</summary>

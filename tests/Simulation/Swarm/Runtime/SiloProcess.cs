@@ -73,7 +73,7 @@ internal sealed class SiloProcess : OrleansProcess, ILocalSiloDetails
         }
 
         if (HostsLocks && World.Settings.Has(Switch.SameClaimIds)
-            && !World.Settings.Switches.Overlaps([Switch.OwnStore, Switch.DataLoss, Switch.Failovers]))
+            && !World.Settings.Switches.Overlaps([Switch.OwnStore, Switch.Redlock, Switch.DataLoss, Switch.Failovers]))
         {
             Actors.Random = new SameIdRandom();
         }
