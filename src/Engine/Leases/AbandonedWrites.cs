@@ -2,6 +2,7 @@ namespace LockActors.Engine;
 
 /// <summary>The leases whose write had an unknown outcome, and that no request will use. Such a write can reach the
 /// store after a load or a removal, so the removal is repeated a few times, or until the store would refuse the write.
+/// A successful removal does not end that, because the write may still be on its way to other masters of a quorum.
 /// This type has all rules for that.</summary>
 /// <param name="sharesReaders">See <see cref="LockMachine.SharesReaders"/>.</param>
 internal struct AbandonedWrites(StoreMode mode, bool sharesReaders)
@@ -78,15 +79,6 @@ internal struct AbandonedWrites(StoreMode mode, bool sharesReaders)
         }
 
         _writes = _writes is [] ? null : _writes;
-    }
-
-    /// <summary>Forgets a write that has arrived and was removed, unless the store would accept another copy.</summary>
-    public readonly void OnRemoved(LeaseId lease)
-    {
-        if (!MayJoinLate(lease))
-        {
-            Forget(lease);
-        }
     }
 
     /// <summary>Stops repeating the removal of a lease.</summary>

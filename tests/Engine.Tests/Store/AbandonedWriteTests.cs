@@ -34,6 +34,23 @@ public sealed class AbandonedWriteTests
         Assert.True(_key.Store.LeaseAt(_key.Now).IsNone);
     }
 
+    /// <summary>A quorum reports a removal as done even if the write has yet to reach some or all of its masters.
+    /// </summary>
+    [Fact]
+    public void Lease_ThatArrivesAfterARemovalWasDone_IsRemovedInTheNextRound()
+    {
+        _key.Store.Apply(_write, _key.Now);
+        RunUntil(0.5);
+        Assert.True(_key.Store.LeaseAt(_key.Now).IsNone);
+        _key.Store.LoseData(withFence: true);
+        _key.Store.Apply(_write, _key.Now);
+        Assert.Equal(_write.Lease, _key.Store.LeaseAt(_key.Now));
+
+        RunUntil(1);
+
+        Assert.True(_key.Store.LeaseAt(_key.Now).IsNone);
+    }
+
     [Fact]
     public void Key_UntilTheLastRound_IsNotIdle()
     {
