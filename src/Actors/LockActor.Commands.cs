@@ -104,7 +104,7 @@ public sealed partial class LockActor
     /// </summary>
     private bool MayHaveBeenRerouted(LockRequest request) =>
         (_table.HasStoreFailed && !request.ReentrancyScope.IsNone)
-        || (request is { NeedsConfirm: true, AlwaysConfirms: false }
+        || (request.NeedsConfirm
             && _table.MayHaveMissedCallsSince(_table.Time.Monotonic() - _table.Limits.LivenessWindow));
 
     private static AcquireReply ReadAcquire(in Answer answer, LockActor actor)

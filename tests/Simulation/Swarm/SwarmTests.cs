@@ -6,6 +6,11 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>Fixed seeds of the <see cref="World"/>. LOCKACTORS_SEEDS=FROM-TO or =SEED runs other seeds.</summary>
 public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper output) : IClassFixture<SimulationProcess>
 {
+    private const string QuorumWithTwoActivations =
+        "GrainCallers,Readers,Upgrades,Permits,NestedScopes,SharedScopes,SavedLocks,Revokes,ShortTtls,SecondSilo,"
+        + "ThirdSilo,SiloPauses,StoreCuts,RepeatedMessages,AnyActivation,StoreTimeouts,CoincidingFaults,"
+        + "FaultsAfterRecovery,Redlock,MasterCuts,MasterRestarts";
+
     /// <summary>The findings of these seeds. Each is a limit that the store's data leaves.</summary>
     private static readonly (int Seed, Rule Rule)[] KnownFindings =
     [
@@ -210,6 +215,17 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
+
+    /// <summary>Each of these runs has found a fault that needs the product's own store.</summary>
+    [RedisTheory]
+    [InlineData(
+        "4101534 --only Permits,Handoffs,LongIdleTimes,SecondSilo,ThirdSilo,FourthSilo,SiloPauses,CoincidingFaults,"
+        + "RealScripts")]
+    [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
+    [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
+    [InlineData($"3100477 --only {QuorumWithTwoActivations}")]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Run_ThatHasFoundAFaultOnTheRealScripts_HasNoFinding(string run) => await process.RunAsync(run);
 
     [Fact]
     [Trait(TestLength.Name, TestLength.Medium)]
