@@ -2,7 +2,7 @@
 # Runs seeds of the simulations on all cores, and prints the findings by promise, with the smallest run of each rule.
 # Usage: eng/sweep.sh [--from SEED] [--count N]    By default, it runs 10,000 seeds, from one that the commit selects.
 #   N seeds of the swarm (at least 2, within 1 to 30,000,000), and a hundredth as many of each other simulation.
-# Exit codes: 0 no seed has a finding; 1 a seed has one, or the build has failed; 64 wrong arguments.
+# Exit codes: 0 no seed has a finding; 1 a seed has one, or the build has failed; 64 wrong arguments, or no Redis.
 set -euo pipefail
 # shellcheck source=build.sh
 source "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/build.sh"
@@ -31,6 +31,7 @@ while (($# > 0)); do
   esac
   shift 2
 done
+command -v redis-server >/dev/null || refuse "redis-server is not on PATH; it runs the Lua scripts of some seeds."
 [[ -n $from ]] || from=$(seed_of_commit)
 
 project=$root/tests/Simulation/LockActors.Simulation.csproj

@@ -6,7 +6,7 @@ namespace LockActors.Simulation.Swarm;
 public sealed class DeterminismTests
 {
     /// <summary>The process is new, so each type initializer runs during the first run of some seed.</summary>
-    [Fact]
+    [RedisFact]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Seeds_InANewProcessAndAgainInReverseOrder_HaveTheSameRuns()
     {

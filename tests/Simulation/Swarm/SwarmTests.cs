@@ -22,11 +22,11 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         (251, Rule.SameGrant),
     ];
 
-    [Theory]
+    [RedisTheory]
     [InlineData("1-150")]
     public Task Swarm_OfEverySeed_HasOnlyItsKnownFindings(string usual) => RunAsync(Seeds.AskedForOr(usual));
 
-    [Theory]
+    [RedisTheory]
     [InlineData("151-600")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public Task Swarm_OfFurtherSeeds_HasOnlyItsKnownFindings(string usual) => RunAsync(Seeds.AskedForOr(usual));

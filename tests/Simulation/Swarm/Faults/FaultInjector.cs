@@ -74,8 +74,8 @@ internal sealed class FaultInjector(World world)
 
         return kind;
 
-        static bool StrikesStore(Switch? kind) =>
-            kind is Switch.StoreStalls or Switch.DataLoss or Switch.Failovers or Switch.MasterCuts or Switch.MasterRestarts;
+        static bool StrikesStore(Switch? kind) => kind is Switch.StoreStalls or Switch.DataLoss or Switch.Failovers
+            or Switch.MasterCuts or Switch.MasterRestarts;
     }
 
     /// <summary>Whether a switch is a fault of this class. A quorum has faults of one master instead of data losses.

@@ -9,4 +9,20 @@ internal sealed record ScriptResult(
     bool HasFailed,
     RedisResult Reply,
     IReadOnlyList<(string Key, StoredKey? Stored)> Changes,
-    IReadOnlyList<(string Channel, string Text)> Messages);
+    IReadOnlyList<(string Channel, string Text)> Messages)
+{
+    public void ApplyTo(Dictionary<string, StoredKey> keys)
+    {
+        foreach (var (key, stored) in Changes)
+        {
+            if (stored is { } value)
+            {
+                keys[key] = value;
+            }
+            else
+            {
+                keys.Remove(key);
+            }
+        }
+    }
+}

@@ -62,5 +62,6 @@ internal sealed partial class ScriptTrail(TrailFormatter formatter)
     [GeneratedRegex("(?<![0-9a-f])[0-9a-f]{32}(?![0-9a-f])")]
     private static partial Regex Id();
 
-    private string NameIds(string text) => Id().Replace(text.ReplaceLineEndings(" / "), id => formatter.Format(id.Value));
+    private string NameIds(string text) =>
+        Id().Replace(text.ReplaceLineEndings(" / "), id => formatter.Format(id.Value));
 }

@@ -15,7 +15,7 @@ internal sealed class ScriptedStore : Store
     {
         _world = world;
         var hasReplica = masters == 1 && world.Settings.Has(Switch.Failovers);
-        _masters = [.. Enumerable.Range(1, masters).Select(at => new SimulatedRedis(world, at) { HasReplica = hasReplica })];
+        _masters = [.. Enumerable.Range(1, masters).Select(number => new SimulatedRedis(world, number, hasReplica))];
         Servers = [.. _masters.Select(static master => master.Access)];
         foreach (var master in _masters)
         {
@@ -69,7 +69,7 @@ internal sealed class ScriptedStore : Store
 
     private void NoteUpgrade(RestoredLease? before, RestoredLease? after)
     {
-        if (before is { Lease.IsOfGroup: true } && after is { Lease.IsOfGroup: false } && after.Lease.IsIn(before.Lease))
+        if (before is { Lease.IsOfGroup: true } && after?.Lease.IsIn(before.Lease) == true)
         {
             Upgrades.Add(_world.Simulator.Now);
         }

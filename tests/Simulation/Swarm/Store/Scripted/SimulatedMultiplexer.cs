@@ -1,5 +1,6 @@
 using System.Net;
 using System.Reflection;
+using LockActors.TestKit;
 using StackExchange.Redis;
 
 namespace LockActors.Simulation.Swarm;
@@ -45,8 +46,8 @@ internal sealed class SimulatedMultiplexer
 
     private static T Create<T>(Func<string, object?[], object?> call)
     {
-        var proxy = DispatchProxy.Create<T, Proxy>();
-        ((Proxy)(object)proxy!).Call = call;
+        var proxy = DispatchProxy.Create<T, DelegatingProxy>();
+        ((DelegatingProxy)(object)proxy!).Send = (method, arguments) => call(method.Name, arguments);
         return proxy;
     }
 
@@ -159,14 +160,5 @@ internal sealed class SimulatedMultiplexer
         {
             _link.Notify(() => handler(channel, text));
         }
-    }
-
-    /// <summary><see cref="DispatchProxy"/> derives from it.</summary>
-    internal class Proxy : DispatchProxy
-    {
-        public Func<string, object?[], object?> Call { get; set; } = null!;
-
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            Call(targetMethod!.Name, args ?? []);
     }
 }

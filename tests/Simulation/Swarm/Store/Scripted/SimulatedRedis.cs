@@ -12,11 +12,13 @@ internal sealed class SimulatedRedis
     /// <summary>The name of the one lock of a run. The names of its other keys contain it.</summary>
     public static readonly string LockName = $"lock:{Some.Key}";
 
+    private static readonly string NoMaster = new('0', 40);
     private static readonly string FenceName = $"{{{LockName}}}:fence";
     private static readonly string WaitQueueName = $"{{{LockName}}}:line";
 
     private readonly World _world;
     private readonly int _number;
+    private readonly bool _hasReplica;
     private readonly ScriptTrail _trail;
     private Dictionary<string, StoredKey> _keys = [];
 
@@ -24,10 +26,15 @@ internal sealed class SimulatedRedis
     private Dictionary<string, StoredKey> _older = [];
     private bool _hasLeaseScript;
     private long _startedAt;
-    private string _followed = new('0', 40);
 
-    public SimulatedRedis(World world, int number)
+    /// <summary>The replication id of the master that it has taken over from.</summary>
+    private string _followed = NoMaster;
+
+    /// <param name="hasReplica">Whether a restart with older data is the promotion of a replica, and not the load of a
+    /// snapshot.</param>
+    public SimulatedRedis(World world, int number, bool hasReplica)
     {
+        _hasReplica = hasReplica;
         _world = world;
         _number = number;
         _trail = new(world.Formatter);
@@ -48,17 +55,15 @@ internal sealed class SimulatedRedis
 
     public ServerAccess Access { get; }
 
-    /// <summary>Whether a restart with older data is the promotion of a replica, and not a load of a snapshot.
-    /// </summary>
-    public bool HasReplica { get; init; }
-
     public int Restarts { get; private set; }
 
     public TimeSpan Uptime => TimeSpan.FromMilliseconds(Now - _startedAt);
 
-    public MasterState Lock => Find(LockName) is { } held
-        ? new(held.Value, TimeSpan.FromMilliseconds(held.ExpiresAt + 1 - Now), Find(FenceName)?.Value ?? "")
-        : new("", TimeSpan.Zero, Find(FenceName)?.Value ?? "");
+    /// <summary>The state of the lock. Its time includes the millisecond in which its TTL reads zero.</summary>
+    public MasterState Lock => new(
+        Find(LockName)?.Value ?? "",
+        TimeToLive(LockName) + TimeSpan.FromMilliseconds(1) ?? TimeSpan.Zero,
+        Find(FenceName)?.Value ?? "");
 
     private long Now => _world.TrueTime.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -74,7 +79,7 @@ internal sealed class SimulatedRedis
         evicted_keys:0
         aof_enabled:0
         role:master
-        connected_slaves:{(HasReplica ? 1 : 0)}
+        connected_slaves:{(_hasReplica ? 1 : 0)}
         master_replid:{RunId}
         master_replid2:{_followed}
 
@@ -82,10 +87,11 @@ internal sealed class SimulatedRedis
 
     public override string ToString() => $"redis{_number}";
 
-    public StoredKey? Find(string key) => _keys.TryGetValue(key, out var stored) && stored.ExistsAt(Now) ? stored : null;
+    public StoredKey? Find(string key) =>
+        _keys.TryGetValue(key, out var stored) && stored.ExistsAt(Now) ? stored : null;
 
-    public void Set(string key, string value, TimeSpan? ttl) =>
-        _keys[key] = new(value, ttl is { } span ? Now + (long)Math.Ceiling(span.TotalMilliseconds) : 0);
+    public void Set(string key, string value, TimeSpan ttl) =>
+        _keys[key] = new(value, Now + (long)Math.Ceiling(ttl.TotalMilliseconds));
 
     public TimeSpan? TimeToLive(string key) =>
         Find(key) is { ExpiresAt: > 0 and var at } ? TimeSpan.FromMilliseconds(at - Now) : null;
@@ -108,7 +114,7 @@ internal sealed class SimulatedRedis
         }
 
         var result = _world.Lua.Run(script, keys, arguments, Now, Info, _keys);
-        Apply(result.Changes);
+        Apply(result);
         if (isLeaseScript && keys.Contains(LockName))
         {
             _world.Trail?.Add(
@@ -132,8 +138,8 @@ internal sealed class SimulatedRedis
     /// <inheritdoc cref="Store.Restart"/>
     public void Start(bool keepsOlderData)
     {
-        var isPromoted = keepsOlderData && HasReplica;
-        _followed = isPromoted ? RunId : new('0', 40);
+        var isPromoted = keepsOlderData && _hasReplica;
+        _followed = isPromoted ? RunId : NoMaster;
         _startedAt = isPromoted ? _startedAt : Now;
         _older = keepsOlderData ? _older : [];
         _keys = new(_older);
@@ -146,25 +152,14 @@ internal sealed class SimulatedRedis
 
     private static RedisServerException Error(RedisErrorKind kind, string text) => new(kind, CommandFlags.None, text);
 
-    private void Apply(IReadOnlyList<(string Key, StoredKey? Stored)> changes)
+    private void Apply(ScriptResult result)
     {
         var before = Lock;
-        var writesLock = changes.Any(change => change.Key == LockName
+        var writesLock = result.Changes.Any(change => change.Key == LockName
             || (change.Key.Contains(LockName, StringComparison.Ordinal) && change.Key != WaitQueueName
                 && change.Stored?.Value != Find(change.Key)?.Value));
         _older = writesLock ? new(_keys) : _older;
-        foreach (var (key, stored) in changes)
-        {
-            if (stored is { } value)
-            {
-                _keys[key] = value;
-            }
-            else
-            {
-                _keys.Remove(key);
-            }
-        }
-
+        result.ApplyTo(_keys);
         if (writesLock)
         {
             Written?.Invoke(before);

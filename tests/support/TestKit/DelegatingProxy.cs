@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace LockActors.Grains.Tests;
+namespace LockActors.TestKit;
 
 /// <summary>Passes each call of an interface to a delegate. <see cref="DispatchProxy"/> derives from it.</summary>
 public class DelegatingProxy : DispatchProxy
