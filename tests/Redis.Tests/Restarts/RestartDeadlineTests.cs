@@ -53,6 +53,21 @@ public sealed class RestartDeadlineTests : IAsyncLifetime
         Assert.Equal(StoreOutcome.Refused, (await waiting.Soon()).Outcome);
     }
 
+    /// <summary>An actor that is refused asks again at once, and would do so until the clock has moved.</summary>
+    [RedisFact]
+    public async Task Place_InTheLastFractionOfAMillisecond_WaitsForTheEndOfTheGracePeriod()
+    {
+        var store = await StartAsync();
+        await LoseDataAsync(store.Grace!.Monitor);
+        _clock.Pause(store.Grace.Monitor.Periods.All[0].Left()!.Value - (Moment / 2));
+
+        var waiting = store.PlaceAsync(Some.Key, LeaseWrites.Of(1));
+
+        Assert.Equal(1, store.Master.Changes.Count);
+        _clock.Advance(Moment);
+        Assert.Equal(StoreOutcome.Refused, (await waiting.Soon()).Outcome);
+    }
+
     [RedisFact]
     public async Task Master_ThatHasJustStarted_VotesOnceItIsAsOldAsTheLongestTtl()
     {
