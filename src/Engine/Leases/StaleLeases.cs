@@ -120,7 +120,7 @@ internal struct StaleLeases
         }
     }
 
-    /// <summary>Adds the id that the store may still have for a lease that was being renamed, if there is one.</summary>
+    /// <summary>Adds the former id of a lease that was being renamed, which the store may still have.</summary>
     private void AddFormerId(in Lease lease, bool isOursToRemove, bool mustFollowRestore)
     {
         if (lease.IsShortening && isOursToRemove)

@@ -18,8 +18,8 @@ internal sealed class RedlockReader(
     private int Majority => RedlockQuorum.MajorityOf(masters.Length);
 
     /// <summary>Reads the lock from the masters. The votes of a failed round disappear quickly and a lease does not, so
-    /// an ambiguous result is read again for a third of a second. A shared lease that still has several ids is merged.
-    /// </summary>
+    /// an ambiguous result is read again for a third of a second. A shared lease is then merged if none of its ids
+    /// can have a majority.</summary>
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var load = commands.Load(key);
@@ -38,13 +38,16 @@ internal sealed class RedlockReader(
             {
                 await Task.Delay(pause, time).ConfigureAwait(false);
                 pause *= 2;
+                continue;
             }
-            else if (reads > MaxReads || !await _merger.TryMergeAsync(key, lease.Lease, answers).ConfigureAwait(false))
+
+            // A merge makes the holders unknown, so it is not made while a silent master may complete an id's majority.
+            var possible = CountPossibleLeases(states);
+            if (reads > MaxReads || possible > 0
+                || !await _merger.TryMergeAsync(key, lease.Lease, answers).ConfigureAwait(false))
             {
                 // A guess could report a valid lock as lost, and no grant or renewal can win meanwhile.
-                return CountPossibleLeases(states) > 1
-                    ? StoredState.Unanswered("the masters that answer have different leases")
-                    : state;
+                return possible > 1 ? StoredState.Unanswered("the masters that answer have different leases") : state;
             }
         }
     }

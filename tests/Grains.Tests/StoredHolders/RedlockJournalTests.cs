@@ -138,8 +138,7 @@ public sealed class RedlockJournalTests
 
         await FailAsync(key, 2);
 
-        Assert.Equal(RenewOutcome.Renewed, await RenewAsync(outdated, two));
-        Assert.Equal(LockOutcome.Busy, (await outdated.AcquireAsync(Permit(2))).Outcome);
+        Assert.Equal(RenewOutcome.Unavailable, await RenewAsync(outdated, two));
         await FailAsync(key);
         Assert.Equal(RenewOutcome.Renewed, await RenewAsync(outdated, two));
     }
