@@ -20,6 +20,7 @@ internal static class Program
         Usage: SEED | FROM-TO                  Runs seeds. One seed alone prints its events.
                SEED --only SWITCH,...          Runs a seed of the swarm with other switches, or with "none".
                FROM-TO --only SWITCH,...       Runs a range of the swarm, with the same switches for every seed.
+               FROM-TO --with SWITCH,...       Runs seeds of the swarm with their own switches, and these too.
                shrink SEED                     Finds the fewest switches with which a seed of the swarm fails.
                twice FROM-TO                   Runs seeds of the swarm twice, and prints where their runs differ.
                sweep FROM COUNT                Runs the swarm, and a few seeds of each other simulation.
@@ -60,7 +61,8 @@ internal static class Program
             Run(seeds, range => SlowCallSimulation.RunAsync(scenario, route, range)),
         ["shrink", var seed] => RunSwarm(seed, SwarmRunner.ShrinkAsync),
         ["twice", var seeds] => Run(seeds, SwarmRunner.CompareAsync),
-        [var seeds, "--only", var names] => Run(seeds, range => RunSwarmAsync(range, names)),
+        [var seeds, var option and ("--only" or "--with"), var names] =>
+            Run(seeds, range => RunSwarmAsync(range, option, names)),
         [var seeds] when !seeds.StartsWith('-') => Run(seeds, static range =>
             SimulationKind.WhyUndefined(range) is { } why
                 ? Task.FromResult(Refuse(why))
@@ -80,12 +82,13 @@ internal static class Program
             ? run(SwarmSettings.Of(seeds.First))
             : Task.FromResult(Refuse($"'{seed}' is not one seed of the swarm ({SimulationKind.Swarm.Seeds}).")));
 
-    private static Task<int> RunSwarmAsync(Seeds seeds, string switches) =>
+    private static Task<int> RunSwarmAsync(Seeds seeds, string option, string switches) =>
         SimulationKind.Find(seeds.First) != SimulationKind.Swarm || SimulationKind.WhyUndefined(seeds) is not null
-            ? Task.FromResult(Refuse($"--only applies to the seeds of the swarm ({SimulationKind.Swarm.Seeds})."))
+            ? Task.FromResult(Refuse($"{option} applies to the seeds of the swarm ({SimulationKind.Swarm.Seeds})."))
         : SwarmSettings.Of(seeds.First).TryWithOnly(switches, out var chosen, out var why)
-            ? SwarmRunner.RunAsync(seeds, seed => chosen with { Seed = seed })
-        : Task.FromResult(Refuse(why));
+            ? SwarmRunner.RunAsync(seeds, seed =>
+                option == "--only" ? chosen with { Seed = seed } : SwarmSettings.Of(seed).With(chosen.Switches))
+        : Task.FromResult(Refuse($"{option} {why}"));
 
     private static int Run(string range, Func<Seeds, Task<int>> run) => Seeds.TryParse(range) is { } seeds
         ? Task.Run(() => run(seeds)).GetAwaiter().GetResult()

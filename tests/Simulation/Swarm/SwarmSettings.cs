@@ -25,15 +25,18 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
 
     public bool Has(Switch part) => Switches.Contains(part);
 
+    public SwarmSettings With(IEnumerable<Switch> parts) => this with { Switches = Switches.Union(parts) };
+
     public SwarmSettings Without(Switch part) => this with { Switches = Switches.Remove(part) };
 
     /// <param name="names">The switches to turn on, with commas between them; or "none".</param>
+    /// <param name="why">The error, which continues the name of the option.</param>
     public bool TryWithOnly(string names, out SwarmSettings settings, [NotNullWhen(false)] out string? why)
     {
         var known = Enum.GetNames<Switch>();
         var chosen = names == "none" ? [] : names.Split(',');
         why = chosen.Except(known).FirstOrDefault() is { } unknown
-            ? $"--only names '{unknown}', which is no switch. The switches are {string.Join(", ", known)}."
+            ? $"names '{unknown}', which is no switch. The switches are {string.Join(", ", known)}."
             : null;
         settings = why is null ? this with { Switches = [.. chosen.Select(Enum.Parse<Switch>)] } : this;
         return why is null;

@@ -256,6 +256,18 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         Assert.Empty(await FindingsOfAsync($"{seed - 1}-{seed} --only none"));
     }
 
+    [Fact]
+    public async Task Seed_WithFurtherSwitches_KeepsItsOwn()
+    {
+        var (seed, _) = KnownFindings[0];
+        var own = SwarmSettings.Of(seed);
+        var further = Enum.GetValues<Switch>().First(each => !own.Has(each));
+
+        var (_, report) = await process.TryRunAsync($"{seed} --with {further}");
+
+        Assert.EndsWith($" in the run {own with { Switches = own.Switches.Add(further) }}", report.TrimEnd());
+    }
+
     /// <summary>Faults that meet only by a rare chance would be found too late.</summary>
     [Fact]
     public void Seeds_OfTheSuite_HaveEveryPairOfSwitchesInEveryCombination()
