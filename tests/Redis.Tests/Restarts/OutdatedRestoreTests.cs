@@ -87,6 +87,25 @@ public sealed class OutdatedRestoreTests
         Assert.Equal(RenewOutcome.Lost, (await migrated.RenewAsync(ended.LeaseId, ended.Ttl).Soon()).Outcome);
     }
 
+    /// <summary>A promoted replica has the reservation that the lease had replaced. Any other value is a third party's.
+    /// </summary>
+    [RedisTheory]
+    [InlineData(LockMode.Exclusive, "turn:0123456789abcdef", RenewOutcome.Renewed)]
+    [InlineData(LockMode.Shared, "turn:0123456789abcdef", RenewOutcome.Renewed)]
+    [InlineData(LockMode.Semaphore, "turn:0123456789abcdef", RenewOutcome.Renewed)]
+    [InlineData(LockMode.Exclusive, "turn:left", RenewOutcome.Lost)]
+    public async Task Restore_ReplacesOnlyAReservationOfTheWaitQueue(LockMode mode, string value, RenewOutcome outcome)
+    {
+        await using var rig = await RedisRig.StartAsync();
+        var actor = rig.Activate(Store(rig), Key);
+        var held = (await actor.AcquireAsync(LockRequests.In(mode)).Soon()).Grant!;
+
+        var failover = $"redis.call('FLUSHALL') return redis.call('SET', 'lock:k', '{value}')";
+        await rig.WipeAsync(() => rig.Server.AskAsync($"EVAL \"{failover}\" 0"));
+
+        Assert.Equal(outcome, (await actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+    }
+
     [RedisFact]
     public async Task Revoke_InAGracePeriod_IsNotUndoneByAnActivationThatHasLoadedTheLease()
     {

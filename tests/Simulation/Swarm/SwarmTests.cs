@@ -221,6 +221,10 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "4101534 --only Permits,Handoffs,LongIdleTimes,SecondSilo,ThirdSilo,FourthSilo,SiloPauses,CoincidingFaults,"
         + "RealScripts")]
+    [InlineData(
+        "5301669 --only GrainCallers,HttpCallers,DirectCallers,Readers,Upgrades,SavedLocks,Revokes,Cancellations,"
+        + "ShortTtls,LongIdleTimes,SecondSilo,WebSilo,SlowFilter,LoadBeforeWrite,SiloPauses,DataLoss,Failovers,"
+        + "RepeatedMessages,AnyActivation,StoreTimeouts,CoincidingFaults,SingleRedis,RealScripts")]
     [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100477 --only {QuorumWithTwoActivations}")]

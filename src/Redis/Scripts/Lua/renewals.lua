@@ -113,6 +113,11 @@ local function lease_verbs()
       return true
     end
 
+    -- A reservation of the wait queue is no lease. A promoted replica may have the one that this lease had replaced.
+    local first = verbs.first_token(text)
+    local restores = if_missing ~= REFUSE and (is_reclaim == '1' or counter < first)
+    if held and restores and is_hex(string.match(held, '^turn:(.*)'), 16) then held = false end
+
     -- The lock has another value. Only a lease that is put back replaces one, and only one that is known to have ended.
     local puts_back = if_missing == PUT_BACK
     if held and puts_back and shared_verbs().drop_ended(lock, fence, text, old, is_granted == '1') then
@@ -126,7 +131,6 @@ local function lease_verbs()
     if puts_back and not held and evicted_keys() then
       return {evicted == 'allkeys' and MAY_BE_EVICTED or ABSENT, 0, counter}
     end
-    local first = verbs.first_token(text)
     -- A fence that has counted the lease shows that Redis did not lose it, so it has ended.
     if puts_back and counter >= first then return {ABSENT, 0, counter} end
     local recorded = verbs.first_token(known)
