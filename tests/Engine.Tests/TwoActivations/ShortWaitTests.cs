@@ -4,7 +4,11 @@ namespace LockActors.Engine.Tests;
 /// out on a lock that was free all along.</summary>
 public sealed class ShortWaitTests : GrainAndStandby
 {
-    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(10);
+    private const double Short = 0.01;
+
+    /// <summary>One that outlasts the next poll, and one that the earlier reader excludes anyway.</summary>
+    public static TheoryData<LockMode, double> WaitsThatNeedNoPoll =>
+        new() { { LockMode.Shared, 9 }, { LockMode.Exclusive, Short } };
 
     [Fact]
     public void ShortWait_BehindALeaseThatHasEndedElsewhere_IsGranted()
@@ -14,7 +18,7 @@ public sealed class ShortWaitTests : GrainAndStandby
         PollUntilSeldom(Standby);
         Release(Grain, lease, 1);
 
-        Key.Run(Standby, static rig => rig.Read(3, wait: Short.TotalSeconds)).To(3, AnswerKind.Granted);
+        Key.Run(Standby, static rig => rig.Read(3, wait: Short)).To(3, AnswerKind.Granted);
     }
 
     [Fact]
@@ -23,19 +27,32 @@ public sealed class ShortWaitTests : GrainAndStandby
         Grain.Read(2, wait: 9);
         Grain.RefusedForThirdParty();
 
-        Key.Run(Grain, static rig => rig.Read(3, wait: Short.TotalSeconds)).To(3, AnswerKind.Granted);
+        Key.Run(Grain, static rig => rig.Read(3, wait: Short)).To(3, AnswerKind.Granted);
     }
 
-    [Fact]
-    public void LongWait_BehindAnotherWaiter_CostsNoPoll()
+    [Theory]
+    [MemberData(nameof(WaitsThatNeedNoPoll))]
+    public void Wait_BehindALeaseOfAnotherActivation_CostsNoPoll(LockMode mode, double wait)
     {
         Hold(Grain, Request(1));
         Key.Run(Standby, static rig => rig.Read(2, wait: 9));
         PollUntilSeldom(Standby);
 
-        Standby.Read(3, wait: 9);
+        Standby.Acquire(3, wait, mode: mode);
 
         Assert.Equal(StoreVerb.None, Standby.Effect.Verb);
+    }
+
+    [Theory]
+    [MemberData(nameof(WaitsThatNeedNoPoll))]
+    public void Wait_BehindAThirdParty_CostsNoPoll(LockMode mode, double wait)
+    {
+        Grain.Read(2, wait: 9);
+        Grain.RefusedForThirdParty();
+
+        Grain.Acquire(3, wait, mode: mode);
+
+        Assert.Equal(StoreVerb.None, Grain.Effect.Verb);
     }
 
     private void PollUntilSeldom(Rig at)
