@@ -283,8 +283,9 @@ internal sealed class RedlockLeaseStore
 
         if (won || !round.Read(static quorum => quorum.IsCertainlyRefused))
         {
-            return StoreReply.Unanswered(Why(round.Causes) + string.Concat(written.Select(
-                static master => $"; {master.Name} lacked the lease, and counts from the next renewal on")));
+            var lacked = written.Select(
+                static master => $"{master.Name} lacked the lease, and counts from the next renewal on");
+            return StoreReply.Unanswered(Why([.. round.Causes, .. lacked]));
         }
 
         if (effect.Old.IsOfGroup && round.Read(Refusal) is { Refusal.Kind: StoreRefusalKind.FenceTooLow } behind)

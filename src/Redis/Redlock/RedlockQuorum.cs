@@ -113,6 +113,9 @@ internal sealed class RedlockQuorum
     /// <summary>Whether a master lacks the lease of an extension, and would accept it again.</summary>
     public bool LacksLease(int master) => _replies[master] is { Answer: MasterResultCode.Missing };
 
+    /// <summary>Whether a master that may vote has abstained, because its catch-up has left a placeholder.</summary>
+    public bool HasPlaceholder(int master) => _replies[master] is { Answer: MasterResultCode.NoVote, Cause: null };
+
     /// <summary>Whether a master has timed out or failed.</summary>
     public bool HasFailed(int master) => _replies[master] is { Answer: MasterResultCode.Unknown };
 

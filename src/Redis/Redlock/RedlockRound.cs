@@ -52,7 +52,13 @@ internal sealed class RedlockRound
     public bool IsWonByFullVotes => Volatile.Read(ref _fullVotes) >= _quorum.Majority;
 
     /// <summary>Why masters did not vote or answer, or why their votes did not count.</summary>
-    public IReadOnlyList<string> Causes => [.. Read(static quorum => quorum.Causes), .. _discardedVoteReasons];
+    public IReadOnlyList<string> Causes => Read<IReadOnlyList<string>>(quorum =>
+    [
+        .. quorum.Causes,
+        .. _masters.Where((_, at) => quorum.HasPlaceholder(at))
+            .Select(static master => $"{master.Name} has only a placeholder for the lock"),
+        .. _discardedVoteReasons,
+    ]);
 
     private bool IsSlow => _masters[0].Now - _started > RedlockQuorum.LongestUncheckedRound;
 

@@ -163,6 +163,7 @@ public sealed class YoungMasterWriteTests
         var first = await store.ExtendAsync(Key, Lease);
 
         Assert.Equal(StoreOutcome.Failed, first.Outcome);
+        Assert.StartsWith("1 of 3 masters may vote, and 2 must; ", first.Cause, StringComparison.Ordinal);
         Assert.Contains($"{rig.Servers[1].EndPoint} lacked the lease", first.Cause, StringComparison.Ordinal);
         Assert.Equal(StoreOutcome.Done, (await store.ExtendAsync(Key, Lease)).Outcome);
     }
