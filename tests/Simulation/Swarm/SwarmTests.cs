@@ -214,6 +214,8 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "29602693 --only GrainCallers,NestedScopes,SharedScopes,Handoffs,SecondSilo,ThirdSilo,Shutdowns,Failovers,"
         + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
+    [InlineData(
+        "25407445 --only HttpCallers,Permits,ThirdSilo,TenantFilter,SiloPauses,LostMessages,StoreTimeouts,SingleRedis")]
     public async Task Run_ThatHasFoundAFault_HasNoFinding(string run) => Assert.Empty(await FindingsOfAsync(run));
 
     /// <summary>Each of these runs has found a fault that needs the product's own store.</summary>
