@@ -24,8 +24,7 @@ public sealed class ShortWaitTests : GrainAndStandby
     [Fact]
     public void ShortWait_BehindAThirdPartyThatHasReleased_IsGranted()
     {
-        Grain.Read(2, wait: 9);
-        Grain.RefusedForThirdParty();
+        WaitForThirdParty(sinceLastPoll: 0.06);
 
         Key.Run(Grain, static rig => rig.Read(3, wait: Short)).To(3, AnswerKind.Granted);
     }
@@ -47,12 +46,33 @@ public sealed class ShortWaitTests : GrainAndStandby
     [MemberData(nameof(WaitsThatNeedNoPoll))]
     public void Wait_BehindAThirdParty_CostsNoPoll(LockMode mode, double wait)
     {
-        Grain.Read(2, wait: 9);
-        Grain.RefusedForThirdParty();
+        WaitForThirdParty(sinceLastPoll: 0.06);
 
         Grain.Acquire(3, wait, mode: mode);
 
         Assert.Equal(StoreVerb.None, Grain.Effect.Verb);
+    }
+
+    /// <summary>A stream of short waits must not turn into a stream of polls.</summary>
+    [Fact]
+    public void ShortWait_JustAfterAPoll_CostsNoFurtherOne()
+    {
+        WaitForThirdParty(sinceLastPoll: 0.04);
+
+        Grain.Read(3, wait: Short);
+
+        Assert.Equal(StoreVerb.None, Grain.Effect.Verb);
+    }
+
+    /// <summary>Leaves a reader whose next poll is 100 ms after its last one.</summary>
+    private void WaitForThirdParty(double sinceLastPoll)
+    {
+        Grain.Read(2, wait: 9);
+        Grain.RefusedForThirdParty();
+        Grain.AdvanceTo(Grain.Deadline);
+        Grain.Refused(StoreRefusalKind.HeldByOther, heldFor: 20);
+        Key.Now = Grain.Now;
+        Pass(sinceLastPoll);
     }
 
     private void PollUntilSeldom(Rig at)
@@ -62,5 +82,7 @@ public sealed class ShortWaitTests : GrainAndStandby
             Pass(0.5);
             Key.Run(at, static rig => rig.Expire());
         }
+
+        Pass(0.06);
     }
 }
