@@ -161,7 +161,7 @@ public sealed partial class LockMachine
         NoteExpiredInMigration(requests, isReader ? default : exported.Lease);
         if (ConsultsStore && migration.MayBeRestoredAs(_lease.Id, fence, Now))
         {
-            ExpectHoldersOfLostLease(migration.LeaseUntil!.Value);
+            ExpectHoldersOfLostLease(migration.LeaseUntil!.Value, migration.Permits);
         }
     }
 
@@ -245,6 +245,7 @@ public sealed partial class LockMachine
             _lease.Former = _lease.Id;
             _lease.Id = _lease.Id.OfNextProcess((ushort)_claimBits);
             _holders.Begin(lease.Mode, reserved: SharesReaders ? 0 : null);
+            _holders.Permits.Inherit(lease.Permits);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
             ReopenUncertainExpiries();
             if (lease.Token < _tokens.Stored.LastOfWriter && !lease.Lease.IsOfSemaphore)

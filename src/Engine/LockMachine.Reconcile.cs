@@ -129,6 +129,7 @@ public sealed partial class LockMachine
     private void RepeatClaim(RestoredLease found)
     {
         _lease.Former = found.Lease;
+        _holders.Permits.Inherit(found.Permits);
         _renewals.RewriteLease();
         if (Recorder!.OnClaimLost(found.Journal!) || !found.MayHaveEnded)
         {
@@ -145,8 +146,10 @@ public sealed partial class LockMachine
 
     /// <summary>Keeps a shared lease until the given time, because another activation may have restored it from memory
     /// that lacks holders or renewals.</summary>
-    private void ExpectHoldersOfLostLease(TimeSpan until)
+    /// <param name="permits">The permits that were known to be in use before the loss.</param>
+    private void ExpectHoldersOfLostLease(TimeSpan until, int permits)
     {
+        _holders.Permits.Inherit(permits);
         _lease.OnRestoredElsewhere(Earlier(until - Now, _limits.MaxTtl), Now);
         ExpectUnknownHolders();
         _renewals.RewriteLease();
@@ -274,6 +277,7 @@ public sealed partial class LockMachine
             ? _lease.Id
             : default;
         var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
+        var permits = _holders.PermitsInUse;
         var wasRestorer = _lease.IsRestoredHere;
         ForgetLease();
         if (found is not null && IsOwnSharedLease(found))
@@ -289,7 +293,7 @@ public sealed partial class LockMachine
             Adopt(found, fence, _store.Since);
             if (mayBeLostUntil > Now && _holders.AreSeveral)
             {
-                ExpectHoldersOfLostLease(mayBeLostUntil);
+                ExpectHoldersOfLostLease(mayBeLostUntil, permits);
             }
             else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })
             {

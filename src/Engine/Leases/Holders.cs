@@ -38,6 +38,10 @@ internal struct Holders()
     /// <summary>Whether the lock is a semaphore whose holders are all known.</summary>
     public readonly bool CountsPermits => AreSeveral && Mode == LockMode.Semaphore && Unknown is null;
 
+    /// <summary>The permits that a restore must give the lease, including those of unknown holders.</summary>
+    public readonly int PermitsInUse =>
+        Mode == LockMode.Semaphore ? Math.Max(Permits.Taken, Unknown is null ? 1 : Permits.Inherited) : 0;
+
     /// <summary>The number of holders. All unknown holders together count as one.</summary>
     public readonly int Count => (_byLease?.Count ?? (Only is null ? 0 : 1)) + (Unknown is null ? 0 : 1);
 
@@ -80,6 +84,7 @@ internal struct Holders()
         _byLease = null;
         _byRequest = null;
         Permits.Taken = 0;
+        Permits.Inherited = 0;
         Permits.HolderLeftSinceReply = false;
         Limits = default;
         IsClosed = false;

@@ -267,6 +267,7 @@ internal struct Lease
     public void OnRestoredElsewhere(TimeSpan left, TimeSpan now)
     {
         On(LeaseEvent.RestoredElsewhere);
+        FoundPermits = 0;
         KeepAtLeast(left, now);
     }
 

@@ -18,6 +18,10 @@ internal struct Permits()
 
     public int Taken;
 
+    /// <summary>The most permits that the lease is known to have had at another activation, or before a data loss.
+    /// </summary>
+    public int Inherited;
+
     /// <summary>The permits that the store has reserved for this service, or null if it has all permits.</summary>
     public int? Reserved;
 
@@ -50,6 +54,8 @@ internal struct Permits()
 
     /// <summary>Whether this service has unused permits that other services cannot take yet.</summary>
     public readonly bool HasUnreturned => Reserved > Taken || IsReturning;
+
+    public void Inherit(int permits) => Inherited = Math.Max(Inherited, permits);
 
     public readonly bool HasRoomFor(LockRequest request) => Taken + request.Permits <= request.Limit;
 

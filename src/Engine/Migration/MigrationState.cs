@@ -27,6 +27,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public IEnumerable<RequestId> ReaderRequests =>
         Left.Readers.Select(static reader => reader.Request).Where(static request => !request.IsNone);
 
+    /// <summary>The permits of the exported holders.</summary>
+    public int Permits => Left.Readers.Sum(static reader => reader.Lease.Permits);
+
     /// <summary>When the exported lease expires, or null if there is none.</summary>
     public TimeSpan? LeaseUntil => At + Left.Lease?.Left;
 

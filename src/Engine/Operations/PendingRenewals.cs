@@ -151,7 +151,7 @@ internal struct PendingRenewals
             MixesLimits = joining?.MixesLimits ?? holders.Limits.AllMix,
             HoldersLimit = holders.Limits.AllMix ? StoreEffect.NoFixedLimit : holders.Limits.Current,
             Permits = holders.CountsPermits ? holders.Permits.Ask(next) : 0,
-            PermitsInUse = holders.CountsPermits ? Math.Max(1, holders.Permits.Taken) : 0,
+            PermitsInUse = holders.PermitsInUse,
             IsReentered = holders.HaveReentered(lease),
         };
     }

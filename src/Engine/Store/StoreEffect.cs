@@ -126,7 +126,8 @@ public readonly partial record struct StoreEffect
     /// for it.</summary>
     public int Permits { get; init; }
 
-    /// <summary>For an extension, how many of <see cref="Permits"/> are held. The rest are for a waiter.</summary>
+    /// <summary>For an extension, how many permits are held. The rest of <see cref="Permits"/> are for a waiter. A
+    /// restore gives the lease at least these, even if unknown holders make it ask for none.</summary>
     internal int PermitsInUse { get; init; }
 
     /// <summary>The further waiters that this write serves if the store has room for them, or null.</summary>

@@ -28,6 +28,22 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
     }
 
     [Fact]
+    public void Permits_ThatTheRestoredLeaseLacks_AreRestoredByTheNextActivation()
+    {
+        Hold(Standby, Request(1, LockMode.Semaphore));
+        Hold(Grain, Request(2, LockMode.Semaphore));
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(new());
+        Key.Run(Standby, static rig => rig.Reclaim());
+
+        next.Reclaim();
+        next.AnswerFrom(Key.Store);
+
+        Assert.Equal((StoreVerb.Extend, 2), (next.Effect.Verb, next.Effect.PermitsInUse));
+    }
+
+    [Fact]
     public void Reader_ThatJoinsAReturnedReadLockAfterAMigration_GetsAHigherTokenThanTheLastWriter()
     {
         var lease = Hold(Grain, Request(1, LockMode.Upgradeable));

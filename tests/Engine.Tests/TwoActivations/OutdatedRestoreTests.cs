@@ -294,6 +294,22 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
     }
 
     [Fact]
+    public void SavedPermit_ThatTheRestoredLeaseLacks_CanBeResumed()
+    {
+        var first = Hold(Standby, Request(1, LockMode.Semaphore));
+        var saved = Hold(Grain, Request(2, LockMode.Semaphore));
+        LoseDataAndRestoreAtStandby();
+        Pass(1);
+        Renew(Key.Start(), first);
+        Grain.Reclaim();
+        Grain.AnswerFrom(Key.Store);
+
+        Key.Run(Grain, rig => rig.Load(Key.Store.Load(Key.Now).Lease! with { Permits = 1 }, Key.Store.Fence));
+
+        Assert.Equal(AnswerKind.Renewed, Key.Ask(Grain, rig => rig.Resume(saved, limit: 2)));
+    }
+
+    [Fact]
     public void Hold_WhoseConfirmationWasLost_IsNotWithdrawn()
     {
         var lease = Hold(Standby, InScope(1));

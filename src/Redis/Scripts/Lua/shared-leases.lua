@@ -342,6 +342,7 @@ function shared_verbs()
       if tonumber(ttl) > CHECK_ONLY_TTL and (reply == true or reply[1] == PLACED_AGAIN) then note_alive(lock) end
       -- A semaphore lease that Redis had lost is back as a plain id, and needs its permits.
       if limit > 0 and now and type(reply) == 'table' and reply[1] == PLACED_AGAIN then
+        permits = math.max(permits, in_use)
         write(lock, {{lease, now + ttl, permits, holders_limit < 0}}, now, holders_limit > 0 and holders_limit or limit)
         return {HAS_PERMITS, PERMITS_PLACED_AGAIN, permits, (select(2, read_fence(fence)))}
       end
