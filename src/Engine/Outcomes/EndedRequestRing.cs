@@ -65,6 +65,16 @@ internal struct EndedRequestRing()
         }
     }
 
+    /// <summary>Remembers an acquire that has timed out as cancelled.</summary>
+    public readonly void CancelIfTimedOut(RequestId request)
+    {
+        foreach (ref var entry in _entries.AsSpan())
+        {
+            var matches = entry.Request == request && entry is { Reason: EndReason.TimedOut, WasUpgrade: false };
+            entry = matches ? entry with { Reason = EndReason.Cancelled } : entry;
+        }
+    }
+
     /// <summary>Appends all entries, the oldest first.</summary>
     public readonly void CopyTo(List<EndedRequest> all)
     {

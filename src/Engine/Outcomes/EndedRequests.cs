@@ -98,6 +98,9 @@ internal sealed class EndedRequests
         _ring.Forget(lease);
     }
 
+    /// <inheritdoc cref="EndedRequestRing.CancelIfTimedOut"/>
+    public void CancelIfTimedOut(RequestId request) => _ring.CancelIfTimedOut(request);
+
     /// <summary>Forgets the expiries of a shared lease's holders. The outcomes of their requests stay.</summary>
     public void ReopenExpiredHoldersOf(LeaseId group) => _ring.ForgetExpiredIn(group);
 
