@@ -40,11 +40,19 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
     /// <summary>Null until the first probe after a loss.</summary>
     public string? Marker { get; private set; }
 
+    public bool IsInGracePeriod =>
+        Losses > 0 && (Marker is null || Now < _since + RedisConnection.GracePeriodLength || Now < _extendedUntil);
+
     public SimLeaseStore this[LockKey key] => _keys.TryGetValue(key, out var leases) ? leases : _keys[key] = new();
 
     public StoredState Load(Node process, LockKey key)
     {
         trail?.Add($"    {key}: {process} loads {Describe(key)}");
+        return Read(key);
+    }
+
+    public StoredState Read(LockKey key)
+    {
         var state = this[key].Load(Now);
         return _unwrittenSinceFailover.Contains(key) && state.Lease is { Lease.IsOfGroup: true } shared
             ? new(IsKnown: true, shared with { MayHaveEnded = true }, state.Fence)

@@ -5,6 +5,8 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>The safety rules, which each grant and each renewal must keep: promises 1 to 3.</summary>
 internal sealed class GrantRules(World world, History history)
 {
+    private readonly StoredHolderRule _stored = new(world, history);
+
     private TimeSpan Now => world.Simulator.Now;
 
     /// <summary>A grant whose validity is over when it arrives promises nothing. But a resume after a release must not
@@ -55,7 +57,19 @@ internal sealed class GrantRules(World world, History history)
                 $"{claim} is valid for {validFor}, but the store keeps its lease only for {lease.Left}");
         }
 
+        CheckStored(claim);
         CheckRenewalAfterRevoke(claim);
+    }
+
+    private void CheckStored(Claim claim)
+    {
+        if (_stored.FindGap(claim) is { } gap)
+        {
+            var excuse = world.Store.IsInGracePeriod
+                ? Excuse.GracePeriod
+                : history.Holders.Select(other => ExcuseOf(claim, other)).OfType<Excuse>().FirstOrDefault();
+            world.Report.AddUnlessExcused(excuse, Rule.Stored, $"{claim} is valid, but the store has {gap}");
+        }
     }
 
     /// <summary>Validity counts from before a renewal was sent, so its end shows when that was.</summary>

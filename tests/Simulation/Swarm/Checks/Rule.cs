@@ -27,6 +27,10 @@ internal enum Rule
     /// <summary>A saved lock cannot be resumed after its release.</summary>
     Resumption,
 
+    /// <summary>The store has the lease of each holder, with its permits and its record, for all of its validity.
+    /// </summary>
+    Stored,
+
     /// <summary>A token is above that of every earlier holder with which its holder conflicts.</summary>
     TokensRise = 200,
 

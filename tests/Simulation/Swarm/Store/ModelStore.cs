@@ -32,6 +32,10 @@ internal sealed class ModelStore : Store
 
     public override RestoredLease? Lease => Redis[Some.Key].Load(Redis.Now).Lease;
 
+    public override RestoredLease[] Leases => Redis.Read(Some.Key).Leases;
+
+    public override bool IsInGracePeriod => Redis.IsInGracePeriod;
+
     public override ILeaseStore Connect(Node process)
     {
         _connections.Add(new(_world, Redis, new(_world, process, Servers[0]), (ushort)_connections.Count));

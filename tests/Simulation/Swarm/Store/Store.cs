@@ -15,6 +15,12 @@ internal abstract class Store
     /// <summary>The lease that keeps other clients out, with the time for which it does.</summary>
     public abstract RestoredLease? Lease { get; }
 
+    /// <summary>The leases of all lock services with their journals, as a new activation would load them.</summary>
+    public abstract RestoredLease[] Leases { get; }
+
+    /// <summary>Whether it has lost data, and no process may write a new lease yet.</summary>
+    public abstract bool IsInGracePeriod { get; }
+
     public static Store Of(World world) => world.Settings.Store switch
     {
         StoreKind.Redis => new ScriptedStore(world, masters: 1),

@@ -1,6 +1,7 @@
 using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Redis;
+using LockActors.Redis.Redlock;
 using StackExchange.Redis;
 
 namespace LockActors.Simulation.Swarm;
@@ -35,6 +36,14 @@ internal sealed class ScriptedStore : Store
                 .ElementAt(voters.Length - ((_masters.Length / 2) + 1));
         }
     }
+
+    /// <summary>A restarted master may have lost the lease, so it counts as silent.</summary>
+    public override RestoredLease[] Leases => (_masters is [var only]
+        ? only.Load().ToStoredState()
+        : RedlockReader.Judge([.. _masters.Where(IsVoter).Select(static master => master.Load())], _masters.Length))
+        .Leases;
+
+    public override bool IsInGracePeriod => _masters is [{ IsInGracePeriod: true }];
 
     public override ILeaseStore Connect(Node process)
     {

@@ -1,5 +1,7 @@
+using System.Globalization;
 using LockActors.Redis;
 using LockActors.Redis.Scripts;
+using LockActors.Simulation.Stores;
 using LockActors.TestKit;
 using StackExchange.Redis;
 
@@ -14,6 +16,8 @@ internal sealed class SimulatedRedis
 
     private static readonly string NoMaster = new('0', 40);
     private static readonly string FenceName = $"{{{LockName}}}:fence";
+    private static readonly string JournalPrefix = $"{{{LockName}}}:holders:";
+    private static readonly string MasterName = $"{{{LockName}}}:master";
     private static readonly string WaitQueueName = $"{{{LockName}}}:line";
 
     private readonly World _world;
@@ -65,6 +69,11 @@ internal sealed class SimulatedRedis
         TimeToLive(LockName) + TimeSpan.FromMilliseconds(1) ?? TimeSpan.Zero,
         Find(FenceName)?.Value ?? "");
 
+    /// <summary>The marker names a server and the start of its grace period.</summary>
+    public bool IsInGracePeriod => Find("{lock:}:server")?.Value.Split(' ') is not [var server, var since]
+        || server != RunId || Find("{lock:}:restoring") is not null
+        || Now < long.Parse(since, CultureInfo.InvariantCulture) + RedisConnection.GracePeriodLength.TotalMilliseconds;
+
     private long Now => _world.TrueTime.GetUtcNow().ToUnixTimeMilliseconds();
 
     private string RunId => $"a{_number}{Restarts:x38}";
@@ -89,6 +98,18 @@ internal sealed class SimulatedRedis
 
     public StoredKey? Find(string key) =>
         _keys.TryGetValue(key, out var stored) && stored.ExistsAt(Now) ? stored : null;
+
+    /// <summary>Reads the lock with its journals. It runs no script, which would take far longer.</summary>
+    public MasterState Load()
+    {
+        var journals = _keys.Keys.Where(key => key.StartsWith(JournalPrefix, StringComparison.Ordinal))
+            .Where(key => Find(key) is not null)
+            .SelectMany(key => new RedisValue[] { Find(key)?.Value, (long?)TimeToLive(key)?.TotalMilliseconds });
+        var mayHaveEnded = Find(MasterName) is { } master && master.Value != RunId;
+        RedisValue[] state = [Lock.Held, (long)Lock.Left.TotalMilliseconds, Lock.Fence, mayHaveEnded ? 1 : 0];
+        return MasterState.Of(RedisResult.Create(
+            [.. state.Select(static each => RedisResult.Create(each)), RedisResult.Create([.. journals])]))!.Value;
+    }
 
     public void Set(string key, string value, TimeSpan ttl) =>
         _keys[key] = new(value, Now + (long)Math.Ceiling(ttl.TotalMilliseconds));
