@@ -8,6 +8,8 @@ namespace LockActors.Simulation.Swarm;
 /// </summary>
 internal sealed class Episode(World world, int number)
 {
+    private const int CrowdSize = 6;
+
     private static readonly TimeSpan MessageFaultsLast = TimeSpan.FromSeconds(10);
 
     private readonly Random _random = world.Settings.RandomOf($"episode {number}");
@@ -17,7 +19,9 @@ internal sealed class Episode(World world, int number)
     public async Task RunAsync()
     {
         world.MessageFaults.Until = world.Simulator.Now + MessageFaultsLast;
-        var flows = Enumerable.Range(0, _random.Next(3, 8)).Select(RunFlowAsync).ToList();
+        var flows = Enumerable.Range(0, _random.Next(3, 8)).Select(RunFlowAsync)
+            .Concat(Enumerable.Range(0, world.Settings.Has(Switch.Crowds) ? CrowdSize : 0).Select(JoinCrowdAsync))
+            .ToList();
         await Task.WhenAll([.. flows, world.FaultInjector.RunAsync(number, _window), RevokeAsync()]);
         await world.DelayUntilAsync(() => world.Checker.SettlesAt);
 
@@ -42,6 +46,14 @@ internal sealed class Episode(World world, int number)
             : world.Simulator.Now + random.Between(0, 14);
         await world.DelayUntilAsync(() => start);
         await new Flow(world, random, _window).RunAsync();
+    }
+
+    private async Task JoinCrowdAsync(int member)
+    {
+        var random = world.Settings.RandomOf($"crowd {number}.{member}");
+        var start = _window.Start - random.Between(0, 1);
+        await world.DelayUntilAsync(() => start);
+        await new Flow(world, random, _window) { Crowd = world.Settings.RandomOf($"crowd {number}") }.RunAsync();
     }
 
     private async Task RevokeAsync()

@@ -125,4 +125,8 @@ internal enum Switch
 
     /// <summary>That same master restarts, empty or from a snapshot that lacks its last write.</summary>
     MasterRestarts,
+
+    /// <summary>Several flows take the lock in the same mode just before the first fault. Many of them outlast the
+    /// fault and a grace period, so that activations know different holders of one lease.</summary>
+    Crowds,
 }

@@ -9,6 +9,9 @@ internal sealed class Flow(World world, Random random, FaultWindow window)
     /// <summary>The number of permits of the semaphore.</summary>
     private const int Limit = 3;
 
+    /// <summary>The numbers from which all flows of a crowd draw their mode; null for any other flow.</summary>
+    public Random? Crowd { get; init; }
+
     public async Task RunAsync()
     {
         if (world.Callers.Choose(random) is not { } caller)
@@ -36,13 +39,14 @@ internal sealed class Flow(World world, Random random, FaultWindow window)
 
     /// <summary>The number is drawn in any case, so that the rest of the flow stays if the switch is turned off.
     /// </summary>
-    private bool Uses(Switch feature, double probability) => random.Chance(probability) && world.Settings.Has(feature);
+    private bool Uses(Switch feature, double probability, Random? from = null) =>
+        (from ?? random).Chance(probability) && world.Settings.Has(feature);
 
     private AcquireOptions DrawOptions(Caller caller)
     {
-        var permits = Uses(Switch.Permits, 0.7) && caller.HasAllModes;
+        var permits = Uses(Switch.Permits, 0.7, Crowd) && caller.HasAllModes;
         var upgrades = Uses(Switch.Upgrades, 0.4) && caller.HasAllModes;
-        var reads = Uses(Switch.Readers, 0.6) && caller.HasAllModes;
+        var reads = Uses(Switch.Readers, 0.6, Crowd) && caller.HasAllModes;
         var options = new AcquireOptions
         {
             Mode = permits ? LockMode.Semaphore
@@ -97,8 +101,9 @@ internal sealed class Flow(World world, Random random, FaultWindow window)
         await nested;
     }
 
-    private Task WorkAsync() =>
-        DelayAsync(otherwise: random.Between(0, random.Chance(0.4) ? 1 : random.Chance(0.6) ? 6 : 25));
+    private Task WorkAsync() => Crowd is not null
+        ? world.DelayAsync(random.Chance(0.4) ? random.Between(0, 0.5) : window.Duration + random.Between(4, 12))
+        : DelayAsync(otherwise: random.Between(0, random.Chance(0.4) ? 1 : random.Chance(0.6) ? 6 : 25));
 
     /// <summary>Waits until a moment around the fault half of the time, unless that has passed.</summary>
     private Task DelayAsync(TimeSpan otherwise)
