@@ -35,6 +35,20 @@ public sealed class MissedChangesTests
         Assert.Equal(LeaseOf(3), _changes.Lease);
     }
 
+    /// <summary>The master has answered the first lease's removal before that lease arrived.</summary>
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    public void Grant_ThatALaterOneFollows_MayStillBeOnTheMaster(params int[] order)
+    {
+        foreach (var number in order)
+        {
+            _changes.Add(Commands.Place("k", LeaseWrites.Of(number)), wasSent: true, TimeSpan.FromSeconds(number));
+        }
+
+        Assert.Equal([LeaseOf(1)], _changes.Superseded);
+    }
+
     private static LeaseId LeaseOf(int number) => LeaseWrites.Of(number).Lease;
 
     private static void AddHandOff(MissedChanges changes, int number) => changes.Add(

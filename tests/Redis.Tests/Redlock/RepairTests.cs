@@ -119,6 +119,41 @@ public sealed class RepairTests
             async () => await rig.Server.LeftAsync(Key) > Lease.Ttl / 2, "the renewal", LockRequests.Patience);
     }
 
+    [RedisFact]
+    public async Task Repair_OfAMasterWithAnEndedLease_WritesTheNextOneAtOnce()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        await PlaceEverywhereAsync(rig, store);
+        var next = Commands.Place("k", LeaseWrites.Of(2) with { Old = Lease.Lease, Ttl = Lease.Ttl });
+        await WriteAsync(GuardsOf(store).Skip(1), next);
+
+        Assert.Equal(RepairOutcome.Complete, await RepairAsync(store, next));
+
+        Assert.Equal(next.Lease.Reveal(), await rig.Server.GetAsync(Key));
+    }
+
+    /// <summary>Another activation's claim has reached only the first master. It can still win until the owner has
+    /// written the lease again.</summary>
+    [RedisTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Repair_OfAMasterWithAnotherClaim_ReplacesItOnlyIfItCannotWin(bool hasOwnerWritten)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        var placed = SharedLeaseWrites.Place(hasPermits: false).WithJournal(version: 1);
+        var claim = Commands.Extend("k", SharedLeaseWrites.Claim(placed), MissingLeasePolicy.Report);
+        var renewal = Commands.Extend("k", placed.WithJournal(version: 2), MissingLeasePolicy.Report);
+        await WriteAsync(GuardsOf(store), Commands.Place("k", placed));
+        await WriteAsync(GuardsOf(store).Take(1), claim);
+        await WriteAsync(hasOwnerWritten ? GuardsOf(store).Skip(1) : [], renewal);
+
+        await RepairAsync(store, renewal);
+
+        Assert.Equal((hasOwnerWritten ? renewal : claim).Lease.Reveal(), await rig.Server.GetAsync(Key));
+    }
+
     /// <summary>The removal has reached only the first master so far.</summary>
     [RedisTheory]
     [InlineData(false, false)]
@@ -160,6 +195,14 @@ public sealed class RepairTests
     }
 
     private static IReadOnlyList<QuorumGuard> GuardsOf(ILeaseStore store) => ((RedlockLeaseStore)store).Voters;
+
+    private static async Task WriteAsync(IEnumerable<QuorumGuard> guards, LeaseCommand command)
+    {
+        foreach (var guard in guards)
+        {
+            Assert.Equal(MasterResultCode.Done, (await guard.Master.RunAsync(command, LockRequests.Patience)).Answer);
+        }
+    }
 
     private static Task<RepairOutcome> RepairAsync(ILeaseStore store, LeaseCommand missed)
     {

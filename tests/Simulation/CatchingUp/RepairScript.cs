@@ -15,6 +15,11 @@ internal static class RepairScript
         }
 
         var hadIt = keys.Has(wanted.Value);
+        if (hadIt && keys.Value != wanted.Value && keys.Version > wanted.Journal?.Version)
+        {
+            return false;
+        }
+
         var version = Math.Max(wanted.Journal?.Version ?? 0, hadIt ? keys.Version : 0);
         keys.Set(wanted.Value, TimeMath.Later(wanted.Left, keys.Left), version);
         keys.Fence = wanted.Fence;

@@ -131,10 +131,8 @@ internal sealed class ScriptComparison(RealScripts real, int seed, ISet<string> 
     private async Task RepairAsync()
     {
         var (seen, wanted) = (NextSeen(), NextLease());
-
-        // A lease's journal under its former name is never the later one.
         if (seen.IsFree || seen.Value == wanted.Value
-            || (seen.Identity == wanted.Identity && _keys.Version <= wanted.Journal?.Version))
+            || (seen.Identity == wanted.Identity && wanted.Journal is not null))
         {
             _trail.Add($"repair {Describe(wanted)} over {Describe(seen)}");
             var isDone = await real.RepairAsync(Key, seen, wanted);

@@ -1,13 +1,16 @@
 namespace LockActors.Redis.Redlock;
 
 /// <summary>Gives one master (the target) the state of a lock that a majority has. It removes only leases that this
-/// process has ended, and writes only a lease that this process has granted or renewed.</summary>
+/// process has written, and writes only a lease that this process has granted or renewed.</summary>
 /// <param name="others">The other masters of the quorum.</param>
 internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, RedisCommands commands, TimeSpan timeout)
 {
     private int Majority => RedlockQuorum.MajorityOf(others.Length + 1);
 
-    public async Task<RepairOutcome> RunAsync(MissedChanges missed)
+    public Task<RepairOutcome> RunAsync(MissedChanges missed) => RunAsync(missed, hasRemoved: false);
+
+    /// <param name="hasRemoved">Whether this attempt has just removed a lease that had ended.</param>
+    private async Task<RepairOutcome> RunAsync(MissedChanges missed, bool hasRemoved)
     {
         // A restarted master gets its leases from renewals, or by catching up.
         var needsLease = !missed.Lease.IsNone && target.Status is VoterStatus.Voter or VoterStatus.Unknown;
@@ -43,7 +46,9 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
             // The removal fails if the lease has been extended or written again since it was read.
             var removal = commands.Remove(missed.Key, superseded, seen.Left, seen.Counter.Value);
             await target.Master.RunAsync(removal, timeout).ConfigureAwait(false);
-            return RepairOutcome.Incomplete;
+            return hasRemoved
+                ? RepairOutcome.Incomplete
+                : await RunAsync(missed, hasRemoved: true).ConfigureAwait(false);
         }
 
         var wanted = needsLease ? missed.Lease : superseded;
@@ -79,12 +84,13 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
     {
         var lease = missed.Lease;
         var latest = votes.MaxBy(static vote => vote.Counter);
-        var mayWrite = seen.Held.Length == 0 || seen.Held == latest.Held || isSuperseded;
         var journals = Array.ConvertAll(votes, vote => vote.CopyJournalOf(lease));
+        var isPlainCopy = seen.Held.Length == 0 || seen.Held == latest.Held || isSuperseded;
+        var mayWrite = isPlainCopy ? MayReplaceFence(seen, latest) : HasLostClaim(seen, lease, journals);
 
         // The target may have a hold that is still on its way to the master whose journal differs.
         var areHoldsInDoubt = !lease.IsOfGroup && journals.DistinctBy(static one => one?.Version).Count() > 1;
-        if (!mayWrite || areHoldsInDoubt || !MayReplaceFence(seen, latest))
+        if (!mayWrite || areHoldsInDoubt)
         {
             return RepairOutcome.Incomplete;
         }
@@ -95,6 +101,16 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
         var reply = await target.Master.RunAsync(copy, timeout).ConfigureAwait(false);
         return reply.Answer == MasterResultCode.Done ? RepairOutcome.Complete : RepairOutcome.Incomplete;
     }
+
+    /// <summary>Whether the target has a shared lease under the id of another claim, which can no longer win. A claim
+    /// depends on an earlier version of the journal than its own, and the majority has passed that. Its tokens were
+    /// never granted.</summary>
+    /// <param name="journals">Those of the majority. They must be alike, because the script compares only one version.
+    /// </param>
+    private static bool HasLostClaim(MasterState seen, LeaseId lease, JournalReading?[] journals) =>
+        seen.HasSharedLease(out var claim) && lease.IsSameGroup(claim) && seen.CopyJournalOf(claim) is { } claimed
+        && journals.Select(static one => one?.Version).Distinct().ToArray() is [{ } version]
+        && version >= claimed.Version;
 
     /// <summary>Whether the target's fence record may be replaced with the majority's.</summary>
     private static bool MayReplaceFence(MasterState seen, MasterState majority) => seen switch

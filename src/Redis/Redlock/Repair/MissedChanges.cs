@@ -19,7 +19,7 @@ internal sealed class MissedChanges(LockKey key)
     /// <summary>The lease that was granted or renewed last; none if it has ended.</summary>
     public LeaseId Lease { get; private set; }
 
-    /// <summary>The leases that were removed, replaced or renamed, and that the master may still have.</summary>
+    /// <summary>The leases that were removed, replaced, renamed or followed by another, and that the master may still have.</summary>
     public IReadOnlyList<LeaseId> Superseded => _superseded;
 
     /// <summary>When all of these leases have expired, on the monotonic clock.</summary>
@@ -36,6 +36,14 @@ internal sealed class MissedChanges(LockKey key)
         if (!(_isLeaseUnsent && missed.Superseded == Lease))
         {
             AddSuperseded(missed.Superseded);
+        }
+
+        if (missed.Verb.IsVote && missed.Lease != Lease)
+        {
+            // The earlier of the two leases may reach the master after its own removal.
+            var isLatest = startedAt >= _writtenAt;
+            var wasEarlierSent = isLatest ? !_isLeaseUnsent : wasSent;
+            AddSuperseded(!wasEarlierSent ? default : isLatest ? Lease : missed.Lease);
         }
 
         if (startedAt < _writtenAt)
@@ -61,6 +69,7 @@ internal sealed class MissedChanges(LockKey key)
         later._superseded.ForEach(AddSuperseded);
         if (!later.Lease.IsNone && later._writtenAt >= _writtenAt)
         {
+            AddSuperseded(Lease == later.Lease ? default : Lease);
             (Lease, _writtenAt) = (later.Lease, later._writtenAt);
         }
 

@@ -13,14 +13,17 @@ local function repair(lock, fence, lease, ttl, record, retention, seen, seen_fen
   local has_changed = is_third_party(held) or (held or '') ~= seen or (read_fence(fence) or '') ~= seen_fence
   if has_changed or (not held and string.find(read('young'), identity, 1, true)) then return {HELD_BY_OTHER, 0, 0} end
 
+  local stored = tonumber(string.match(string.sub(read('holders:' .. identity), -64), ' (%d+)\n$') or 0)
+  local has_later_journal = journal ~= '' and stored > tonumber(version)
+  -- The lease under another id may be a claim that has been repeated since the read, and that can still win.
+  if has_later_journal and held and held ~= lease then return {HELD_BY_OTHER, 0, 0} end
+
   ttl = math.max(tonumber(ttl), redis.call('PTTL', lock))
   redis.call('SET', lock, lease, 'PX', ttl)
   redis.call('SET', fence, record, 'PX', fence_ttl(fence, retention))
-  local name = 'holders:' .. identity
   local key = journal_key(lock, lease)
-  if journal ~= '' and not may_be_elsewhere(lock, key) then
-    local stored = tonumber(string.match(string.sub(read(name), -64), ' (%d+)\n$') or 0)
-    if stored <= tonumber(version) then redis.pcall('SET', key, journal, 'PX', math.max(1, ttl - early)) end
+  if journal ~= '' and not has_later_journal and not may_be_elsewhere(lock, key) then
+    redis.pcall('SET', key, journal, 'PX', math.max(1, ttl - early))
   end
   return true
 end
