@@ -115,6 +115,12 @@ public sealed partial class LockMachine
                 return true;
             }
 
+            // The stored holds of the scope have all ended here, so the caller may have one that was lost.
+            if (load.Hold.IsNone && _staleLeases.Find(load.Holder) is { MustFollowRestore: true })
+            {
+                return true;
+            }
+
             if (!load.Hold.IsNone && RecordsHolders && IsUnknown(load.Hold)
                 && _loader.Migration?.Lists(load.Hold) != true && Array.Exists(loaded, load.IsHoldMissingFrom))
             {

@@ -172,6 +172,9 @@ public sealed partial class LockMachine
         var holder = _holders.Only!;
         var (known, stored) = (_lease.Epoch, Epoch.Of(found));
         var promised = _lease.Left(Now);
+
+        // An earlier epoch shows a data loss, even if that has not been reported yet.
+        var mustRestore = _lease.MayBeLost || (_lease.IsRestoredHere && known.IsAfter(stored));
         var lacksReentry = _lease.IsReentered && !found.IsReentered;
         if (stored == known)
         {
@@ -195,7 +198,7 @@ public sealed partial class LockMachine
         {
             End(holder, EndReason.Released);
         }
-        else if (_lease.MayBeLost)
+        else if (mustRestore)
         {
             _lease.KeepAtLeast(promised, Now);
             _renewals.RewriteLease();

@@ -93,7 +93,9 @@ public sealed class MigratedStateTests
 
         _rig.Load(null, takes: 3);
 
-        Assert.InRange((_rig.Deadline - _rig.Now).TotalSeconds, 7, 7.5);
+        // The restore is a claim, which adds its margin.
+        var longest = ClaimMargin.AddTo(TimeSpan.FromSeconds(7.2), LockLimits.Default);
+        Assert.InRange(_rig.Deadline - _rig.Now, TimeSpan.FromSeconds(7), longest);
     }
 
     [Fact]

@@ -47,6 +47,38 @@ public sealed class LostHoldTests : GrainAndStandby
         Assert.Equal(isLost, Standby.Machine.LacksCallersLeaseOrHold([Key.Store.Load(Key.Now).Lease!]));
     }
 
+    [Fact]
+    public void Load_ForARenewalAfterTheReleaseOfEveryStoredHold_LacksItsLease()
+    {
+        var lease = Hold(Grain, InScope(1));
+        var replica = Key.Store.Copy();
+        Hold(Grain, InScope(2));
+        Key.GoBackTo(replica);
+        Standby.Release(lease, Some.Request(1));
+        Standby.AnswerFrom(Key.Store);
+        Standby.Failed();
+
+        Assert.Empty(Standby.Renew(lease));
+
+        Assert.True(Standby.Machine.LacksCallersLeaseOrHold([Key.Store.Load(Key.Now).Lease!]));
+    }
+
+    [Fact]
+    public void Reentry_WhoseLossIsLoadedBeforeItIsReported_KeepsItsTime()
+    {
+        Hold(Grain, InScope(1));
+        var replica = Key.Store.Copy();
+        Pass(20);
+        Hold(Grain, InScope(2));
+        Key.GoBackTo(replica);
+        Key.Run(Grain, rig => rig.Load(replica.Load(Key.Now).Lease, replica.Fence));
+
+        Key.Run(Grain, static rig => rig.Reclaim());
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     /// <summary>The first load may have been read before the hold was granted, and its actor has not checked it for
     /// that hold.</summary>
     [Fact]

@@ -27,6 +27,25 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
         Renew(next, second);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Lease_ThatASlowLoadFindsLost_IsRestoredForAllOfItsTime(LockMode mode)
+    {
+        Hold(Grain, Request(1, mode));
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(new());
+        next.Reclaim();
+        Pass(3);
+
+        Key.Run(next, rig => rig.AnswerFrom(Key.Store));
+        Pass(26);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     [Fact]
     public void Permits_ThatTheRestoredLeaseLacks_AreRestoredByTheNextActivation()
     {

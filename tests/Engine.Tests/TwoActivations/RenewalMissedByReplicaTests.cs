@@ -39,6 +39,21 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
         Renew(next, lease);
     }
 
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Lease_WhoseLossIsReportedDuringAShorterExtension_IsRestoredForTheTimeThatHasMigrated(LockMode mode)
+    {
+        var (lease, next) = MigrateAndLoadFromReplica(mode);
+        next.Renew(lease, ttl: 2);
+
+        Key.Run(next, static rig => rig.Reclaim());
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     private (LeaseId Lease, Rig Next) MigrateAndLoadFromReplica(LockMode mode)
     {
         var lease = Hold(Grain, Request(1, mode));
