@@ -37,11 +37,7 @@ internal sealed class ScriptedStore : Store
         }
     }
 
-    /// <summary>A restarted master may have lost the lease, so it counts as silent.</summary>
-    public override RestoredLease[] Leases => (_masters is [var only]
-        ? only.Load().ToStoredState()
-        : RedlockReader.Judge([.. _masters.Where(IsVoter).Select(static master => master.Load())], _masters.Length))
-        .Leases;
+    public override RestoredLease[] Leases => _masters is [var only] ? only.Load().ToStoredState().Leases : OfQuorum();
 
     public override bool IsInGracePeriod => _masters is [{ IsInGracePeriod: true }];
 
@@ -75,6 +71,18 @@ internal sealed class ScriptedStore : Store
     private static bool IsVoter(SimulatedRedis master) => master.Uptime >= LockLimits.Default.MaxTtl;
 
     private static RestoredLease? LeaseIn(MasterState state) => state.ToStoredState().Lease;
+
+    /// <summary>While no id has a majority of the voters, no activation can change the lease. It then only has to keep
+    /// other grants out, for which it needs no journal.</summary>
+    private RestoredLease[] OfQuorum()
+    {
+        MasterState[] states = [.. _masters.Where(IsVoter).Select(static master => master.Load())];
+        return RedlockReader.Judge(states, _masters.Length).Lease is { } found
+            && states.Count(state => state.Held == found.Lease.Reveal()) >= RedlockQuorum.MajorityOf(_masters.Length)
+            ? [found]
+            : [.. states.Select(LeaseIn).OfType<RestoredLease>().Where(lease => lease.Left <= Lease?.Left)
+                .Select(static lease => lease with { Journal = null })];
+    }
 
     private void NoteUpgrade(RestoredLease? before, RestoredLease? after)
     {
