@@ -65,12 +65,17 @@ internal sealed class GrantRules(World world, History history)
     {
         if (_stored.FindGap(claim) is { } gap)
         {
-            var excuse = world.Store.IsInGracePeriod
-                ? Excuse.GracePeriod
+            var excuse = world.Store.IsInGracePeriod ? Excuse.GracePeriod
+                : IsRestoreStalled(claim) ? Excuse.LeaseNotRestored
                 : history.Holders.Select(other => ExcuseOf(claim, other)).OfType<Excuse>().FirstOrDefault();
             world.Report.AddUnlessExcused(excuse, Rule.Stored, $"{claim} is valid, but the store has {gap}");
         }
     }
+
+    /// <summary>A stall can outlast the grace period. No process reaches Redis then, so none restores or grants.
+    /// </summary>
+    private bool IsRestoreStalled(Claim claim) => history.DataLossesOf(claim, Now) is not []
+        && world.Faults.During(Now - History.Lag, Now).Exists(static fault => fault.Kind == Switch.StoreStalls);
 
     /// <summary>Validity counts from before a renewal was sent, so its end shows when that was.</summary>
     private void CheckRenewalAfterRevoke(Claim claim)
