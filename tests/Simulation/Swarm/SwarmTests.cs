@@ -227,6 +227,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "5301669 --only GrainCallers,HttpCallers,DirectCallers,Readers,Upgrades,SavedLocks,Revokes,Cancellations,"
         + "ShortTtls,LongIdleTimes,SecondSilo,WebSilo,SlowFilter,LoadBeforeWrite,SiloPauses,DataLoss,Failovers,"
         + "RepeatedMessages,AnyActivation,StoreTimeouts,CoincidingFaults,SingleRedis,RealScripts")]
+    [InlineData("26220122 --only Permits,SecondSilo,ThirdSilo,DataLoss,AnyActivation,SingleRedis,RealScripts,Crowds")]
     [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100477 --only {QuorumWithTwoActivations}")]

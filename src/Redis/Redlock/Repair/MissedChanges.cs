@@ -19,7 +19,8 @@ internal sealed class MissedChanges(LockKey key)
     /// <summary>The lease that was granted or renewed last; none if it has ended.</summary>
     public LeaseId Lease { get; private set; }
 
-    /// <summary>The leases that were removed, replaced, renamed or followed by another, and that the master may still have.</summary>
+    /// <summary>The leases that were removed, replaced, renamed or followed by another, and that the master may still
+    /// have.</summary>
     public IReadOnlyList<LeaseId> Superseded => _superseded;
 
     /// <summary>When all of these leases have expired, on the monotonic clock.</summary>
