@@ -67,7 +67,7 @@ public sealed partial class LockMachine
                 RaiseFence(evidence.Fence);
                 break;
             case Reaction.ExpectUnknownHolders:
-                _lease.Deadline = Drift.GrantorDeadline(Now, evidence.HeldFor);
+                _lease.OnFoundLonger(evidence.HeldFor, Now);
                 ExpectUnknownHolders();
                 break;
             case Reaction.RepeatClaim:

@@ -40,6 +40,10 @@ internal struct Lease
     /// unknown here.</summary>
     public TimeSpan MayLastUntil;
 
+    /// <summary>The latest expiry that the store has shown, counted from its reply, or zero. <see cref="Ttl"/> counts
+    /// from before the call, so after a slow load it is less than another activation may have promised.</summary>
+    public TimeSpan FoundUntil;
+
     /// <summary>When it expires according to the activation that it has migrated from, or null. The store may show an
     /// earlier expiry, if a replica has missed the last renewal.</summary>
     public TimeSpan? MigratedUntil;
@@ -96,6 +100,7 @@ internal struct Lease
         CountedFrom = askedAt;
         GrantedAt = now.Monotonic - FencingTokenSource.AgeOf(Token, now);
         Deadline = Drift.GrantorDeadline(now.Monotonic, Ttl);
+        FoundUntil = now.Monotonic + Ttl;
         if (found.MayHaveEnded)
         {
             On(LeaseEvent.MayHaveEnded);
@@ -166,8 +171,10 @@ internal struct Lease
     /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
 
-    /// <summary>Whether enough of the lease is left to serve a holder without a store call.</summary>
-    public readonly bool NearlyCovers(TimeSpan ttl, TimeSpan now) => !IsBeingRenamed && Left(now) >= ttl * 2 / 3;
+    /// <summary>Whether enough of the lease is left to serve a holder without a store call. A pending restore may
+    /// count time that the store has never had.</summary>
+    public readonly bool NearlyCovers(TimeSpan ttl, TimeSpan now) =>
+        !IsBeingRenamed && (IsGrantedHere || !MayBeLost) && Left(now) >= ttl * 2 / 3;
 
     public readonly TimeSpan Left(TimeSpan now) => CountedFrom + Ttl - now;
 
@@ -258,7 +265,15 @@ internal struct Lease
         Former = Id;
         Id = Id.OfNextProcess((ushort)now.UnixMicroseconds);
         IsShortening = true;
+        FoundUntil = default;
         LimitTo(ttl, now.Monotonic);
+    }
+
+    /// <summary>Prepares the restore, which must cover the time that other activations have promised.</summary>
+    public void OnDataLost(TimeSpan now)
+    {
+        On(LeaseEvent.DataLost);
+        KeepAtLeast(FoundUntil - now, now);
     }
 
     /// <summary>Makes this activation the restorer of a shared lease that it has just loaded, and that may lack the
@@ -294,6 +309,7 @@ internal struct Lease
             GrantedAt = GrantedAt,
             Deadline = Later(Deadline, found.Deadline),
             MayLastUntil = MayLastUntil,
+            FoundUntil = Later(FoundUntil, found.FoundUntil),
             MigratedUntil = MigratedUntil,
         };
     }
@@ -304,6 +320,14 @@ internal struct Lease
     {
         Ttl = left;
         CountedFrom = askedAt;
+        OnFoundLonger(left, now);
+    }
+
+    /// <summary>Records how much longer the store keeps the lease, according to a reply that has just arrived.
+    /// </summary>
+    public void OnFoundLonger(TimeSpan left, TimeSpan now)
+    {
+        FoundUntil = Later(FoundUntil, now + left);
         Deadline = Later(Deadline, Drift.GrantorDeadline(now, left));
     }
 

@@ -293,6 +293,24 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3, LockMode.Semaphore)).Kind);
     }
 
+    /// <summary>The store has read the lease just before its reply, but the machine cannot know that.</summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Lease_ThatWasClaimedAfterASlowLoad_IsRestoredForAllOfItsTime(LockMode mode)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+        Standby.Renew(lease, ttl: 2);
+        Pass(3);
+        Key.Run(Standby, rig => rig.AnswerFrom(Key.Store));
+
+        LoseDataAndRestoreAtStandby();
+        Pass(26);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     [Fact]
     public void SavedPermit_ThatTheRestoredLeaseLacks_CanBeResumed()
     {
