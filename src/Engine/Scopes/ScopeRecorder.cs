@@ -193,7 +193,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>Gives the holder the holds that a load has found, unless they have ended here.</summary>
     /// <param name="remembered">The holds that were known in an epoch, or null. They count too if the store has missed
     /// or lost a write, or has no journal. After a data loss, even a later epoch may continue from an earlier one.
-    /// </param>
+    /// But if that epoch does not list its holds, another activation may have restored some that only it knows.</param>
     /// <param name="confirmBy">When the unconfirmed holds of other activations are withdrawn.</param>
     /// <returns>False if no hold is left.</returns>
     public bool Load(
@@ -205,7 +205,8 @@ internal sealed class ScopeRecorder(LeaseId lease)
     {
         var journal = ScopeJournal.Read(found);
         var holds = ScopeJournal.HoldsOf(found);
-        var isChanged = remembered is not { } known || (!known.MayBeLost && Epoch.Of(found).IsAfter(known.Epoch));
+        var isChanged = remembered is not { } known
+            || (Epoch.Of(found).IsAfter(known.Epoch) && (!known.MayBeLost || holds is null));
         var trustsMemory = remembered is { Epoch: var epoch }
             && (!isChanged || (journal is null && MissesNoHold(epoch, Epoch.Of(found))));
         foreach (var request in trustsMemory ? remembered!.Value.Holds.Except(_unwritten) : [])

@@ -46,6 +46,28 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
     }
 
+    /// <summary>The migration state has no journal, so the restored lease only says that it was re-entered.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Hold_ThatTheNextActivationHasRestored_OutlastsThoseThatTheStandbyKnew(bool releasesAtStandby)
+    {
+        var lease = Hold(Grain, InScope(1));
+        Hold(Standby, InScope(2));
+        Hold(Grain, InScope(3));
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Key.GoBackTo(new());
+        Key.Run(next, static rig => rig.Reclaim());
+
+        Key.Run(Standby, static rig => rig.Reclaim());
+        Renew(next, lease);
+        Release(releasesAtStandby ? Standby : next, lease, 1);
+        Release(releasesAtStandby ? Standby : next, lease, 2);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     [Fact]
     public void Permits_ThatTheRestoredLeaseLacks_AreRestoredByTheNextActivation()
     {
