@@ -98,10 +98,11 @@ internal static class JournalFormat
 
     /// <summary>Reads the ids that the shared lease itself has had, oldest first.</summary>
     public static IEnumerable<LeaseId> ReadFormerIds(string text) =>
-        from line in text.Split('\n')
-        let id = line is ['E', ' ', .. var digits] && LeaseId.TryParse(digits, out var ended) ? ended : default
-        where id.IsOfGroup
-        select id;
+        ReadEndedIds(text).Where(static id => id.IsOfGroup);
+
+    /// <summary>Reads the holders that have ended and were not admitted again, oldest first.</summary>
+    public static IEnumerable<LeaseId> ReadEndedHolders(string text) => ReadEndedIds(text)
+        .Where(static id => !id.IsOfGroup).Except((ReadHolders(text) ?? []).Select(static holder => holder.Lease));
 
     /// <summary>Reads the last record of one holder, without parsing the whole journal.</summary>
     /// <returns>Null if the holder has ended, or is not listed.</returns>
@@ -113,6 +114,12 @@ internal static class JournalFormat
             ? null
             : HolderOf(text[start..text.IndexOf('\n', start)].Split(' ', HolderFields));
     }
+
+    private static IEnumerable<LeaseId> ReadEndedIds(string text) =>
+        from line in text.Split('\n')
+        let id = line is ['E', ' ', .. var digits] && LeaseId.TryParse(digits, out var ended) ? ended : default
+        where !id.IsNone
+        select id;
 
     private static HolderRecord? HolderOf(string[] fields)
     {

@@ -53,6 +53,8 @@ internal sealed class HolderRecorder
     private bool _isBatchUnacknowledged;
     private ReaderRate _readers = new();
 
+    public EndedHolders EndedHolders { get; } = new();
+
     /// <summary>Whether the store may lack a change that must be written now.</summary>
     public bool HasUnwritten => _sync != JournalSync.Stored;
 
@@ -95,6 +97,10 @@ internal sealed class HolderRecorder
             OnEnded(holder.Lease, reason);
         }
     }
+
+    /// <summary>Drops a holder whose record has expired. The journal must not list it as ended, because a data loss may
+    /// have hidden its renewal.</summary>
+    public void OnRecordExpired(Holder holder) => _changed.Remove(holder);
 
     public void OnWritten(HolderJournal written, TimeSpan now)
     {
@@ -139,6 +145,7 @@ internal sealed class HolderRecorder
     {
         _journal = null;
         _formerIds.Clear();
+        EndedHolders.Clear();
         _changed.Clear();
         _sync = JournalSync.Stored;
         _readerRecording = ReaderRecording.Immediate;
@@ -151,6 +158,7 @@ internal sealed class HolderRecorder
     {
         var version = journal?.Commit.Version ?? 0;
         _formerIds.AddRange(JournalFormat.ReadFormerIds(journal?.Text ?? ""));
+        EndedHolders.Add(JournalFormat.ReadEndedHolders(journal?.Text ?? ""));
         var ended = _ended.Where(static each => each.Reason.IsFinal()).Select(static each => each.Lease).ToHashSet();
         _storedVersion = version;
         _formerVersion = version;
@@ -254,7 +262,7 @@ internal sealed class HolderRecorder
         var hasPermits = lease.Id.IsOfSemaphore;
         var records = (_journal is null ? holders.Known : _changed).Select(each => each.ToRecord(hasPermits)).ToArray();
         LeaseId[] ended = _journal is null
-            ? [.. _formerIds]
+            ? [.. _formerIds, .. holders.Unknown is null ? [] : EndedHolders.All]
             : [.. _ended.Skip(_endedInJournal).Select(static each => each.Lease)];
 
         // The placeholder for unknown holders must not be prolonged if it may stand for an upgradeable reader.

@@ -102,9 +102,7 @@ public sealed class HolderRecoveryTests
     public void Resume_OfAnUnknownHolder_IsBoundByTheRecordedLimitUnlessLimitsMix(bool mixes, AnswerKind expected)
     {
         _key.Run(_first, rig => rig.Acquire(Permit(1, mixes)));
-        var unknown = _key.Take(_first, 2).Lease;
-        _key.Run(_first, rig => rig.Release(unknown));
-        _key.Take(_first, 3);
+        var unknown = _key.Take(_first, 2).Lease.Next();
 
         var next = _key.StartAfterFailover(_key.Store.Copy());
 

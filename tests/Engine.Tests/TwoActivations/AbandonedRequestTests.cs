@@ -1,5 +1,3 @@
-using LockActors.TestKit;
-
 namespace LockActors.Engine.Tests;
 
 /// <summary>A caller has given up a request, which a late call or a late write must not turn into a hold.</summary>
