@@ -74,8 +74,9 @@ public sealed partial class LockMachine
     internal bool MayHaveLostLease => _lease is { IsHeld: true, MayBeLost: true }
         || (_loader.Migration is { MayBeLost: true } && UnloadedLeaseUntil > Now);
 
-    /// <inheritdoc cref="Lease.IsKnownOnlyFromStore"/>
-    internal bool KnowsLeaseOnlyFromStore => _lease.IsHeld && _lease.IsKnownOnlyFromStore;
+    /// <summary>Whether no migration has brought the holders of the held lease. Even a machine that has granted it may
+    /// then lack the changes of another activation.</summary>
+    internal bool HasLeaseWithoutMigration => _lease is { IsHeld: true, Knowledge.HasMigratedHolders: false };
 
     /// <summary>Whether holders may rely on a lease that the store has lost, and that was not restored.</summary>
     internal bool HasHoldersOfLostLease => _pause.IsForLoss(Now);

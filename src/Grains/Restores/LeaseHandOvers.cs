@@ -106,17 +106,17 @@ internal sealed class LeaseHandOvers(ActorTable table, IRestorePeers peers, Time
             return HandOverClaim.Complete;
         }
 
-        // The grain may have read a replica that lacked a change, which the former owner has restored since.
+        // The grain may remember an earlier state, or have read a replica that lacked a change.
         var hasRead = await actor.ReadStoreAsync(new()).ConfigureAwait(false);
         return hasRead && actor.Restores(token) ? HandOverClaim.FromStore : HandOverClaim.None;
     }
 
-    /// <summary>Whether a grain may lack a holder or a renewal of a lease, because it knows it only from the store.
+    /// <summary>Whether a grain may lack a holder or a renewal of a lease, because no migration has brought them.
     /// </summary>
     private bool MayLackChanges(LockActor grain, HandedOverLease lease)
     {
         var validUntil = table.Time.Monotonic() + lease.ValidFor;
-        return grain.Read(machine => machine.KnowsLeaseOnlyFromStore
+        return grain.Read(machine => machine.HasLeaseWithoutMigration
             && (lease.HasSeveralHolders || !machine.Restores(new(lease.Token), validUntil)));
     }
 

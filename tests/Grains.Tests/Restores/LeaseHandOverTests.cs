@@ -173,6 +173,30 @@ public sealed class LeaseHandOverTests : IDisposable
         Assert.Equal(LockOutcome.Busy, rival.Outcome);
     }
 
+    /// <summary>The next silo has granted the lease as a standby. Its actor is in use, so it drops the migration state.
+    /// </summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public async Task Hold_ThatTheGrantingSiloHasMissed_SurvivesADataLossAfterAMigrationThere(LockMode mode)
+    {
+        var first = PausingCluster.Request(mode) with { ReentrancyScope = Some.Scope("a") };
+        var grant = (await GrainOfNext().AcquireAsync(first).Soon()).Grant!;
+        var former = _former.Get(Key, Host(isStandby: false));
+        Assert.True((await former.AcquireAsync(first with { Id = RequestId.New() }).Soon()).IsGranted);
+        GrainOfNext().TakeOver((await _former.HandOverAsync(former, default).Soon())!);
+        await CheckAsync();
+
+        _store.Forget(Key);
+        await RestoreAsync(GrainOfNext());
+        await RestoreAsync(former);
+        await GrainOfNext().ReleaseAsync(grant.LeaseId, first.Id).Soon();
+
+        var rival = await GrainOfNext().AcquireAsync(new() { Id = RequestId.New(), Wait = TimeSpan.Zero }).Soon();
+        Assert.Equal(LockOutcome.Busy, rival.Outcome);
+    }
+
     /// <summary>The replica lacks a long renewal. The holder still relies on it, because no renewal shortens a lease.
     /// </summary>
     [Theory]
