@@ -191,12 +191,16 @@ internal sealed class GrantRules(World world, History history)
     {
         var restoredAt = loss.Until + (2 * History.RetryTime);
         var faults = world.Faults.During(loss.From, restoredAt);
-        var silos = world.Cluster.Silos.Where(silo => silo.HostsLocks && silo.StartedAt < loss.From);
+        var silos = world.Cluster.Silos.FindAll(silo => silo.HostsLocks && silo.StartedAt < loss.From);
+
+        // Silos that keep running wait for each other, so only another process can grant the lock meanwhile.
+        var mayGrantEarly = world.Settings.Has(Switch.DirectCallers) || world.Settings.Has(Switch.ThirdPartyLocks)
+            || silos.Exists(silo => history.EndOf(silo.Node) <= restoredAt);
         return claim.Caller.Service is not null
             ? HasFailed(claim.Origin.Caller.Node)
-            : silos.All(silo => HasFailed(silo.Node));
+            : mayGrantEarly && silos.TrueForAll(silo => HasFailed(silo.Node));
 
-        bool HasFailed(Node process) => history.EndOf(process) <= restoredAt
-            || faults.Exists(fault => fault.Victim == process && !fault.IsOfMessage);
+        bool HasFailed(Node process) => history.EndOf(process) <= restoredAt || faults.Exists(
+            fault => fault.Victim == process && fault is { IsOfMessage: false, Kind: not Switch.Deactivations });
     });
 }
