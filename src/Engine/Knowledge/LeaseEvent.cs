@@ -14,6 +14,9 @@ internal enum LeaseEvent : byte
     /// </summary>
     AllHoldersMigrated,
 
+    /// <summary>An extension that gives a shared lease this machine's id is on its way to the store.</summary>
+    ClaimSent,
+
     /// <summary>The previous owner has handed the lease over, in a migration or at a standby's return.</summary>
     HandedOver,
 

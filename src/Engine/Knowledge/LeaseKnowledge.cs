@@ -17,11 +17,16 @@ internal readonly record struct LeaseKnowledge(LeaseState State)
     /// </summary>
     public bool HasMigratedHolders { get; private init; }
 
+    /// <summary>Whether a claim of the shared lease has been sent. Its previous owner stops restoring the lease once it
+    /// sees that claim, even if the claim's outcome is unknown here.</summary>
+    public bool HasSentClaim { get; private init; }
+
     public LeaseKnowledge After(LeaseEvent change) => (change, State) switch
     {
         (LeaseEvent.KeyRead, LeaseState.Unloaded) => new(LeaseState.Free),
         (LeaseEvent.AllHoldersLoaded, _) => this with { HasLoadedHolders = true },
         (LeaseEvent.AllHoldersMigrated, _) => this with { HasMigratedHolders = true },
+        (LeaseEvent.ClaimSent, _) => this with { HasSentClaim = true },
         (LeaseEvent.HandedOver, LeaseState.Recovered) => this with { State = LeaseState.Inherited },
         (LeaseEvent.Extended, LeaseState.Recovered or LeaseState.Inherited) =>
             this with { State = LeaseState.Claimed, MayBeLost = false, IsClosed = false },

@@ -127,7 +127,7 @@ internal struct Lease
     public readonly bool IsUnclaimed => State is LeaseState.Recovered or LeaseState.Inherited;
 
     /// <summary>Whether this machine writes the lease again after a data loss.</summary>
-    public readonly bool IsRestoredHere => IsHeld && State != LeaseState.Recovered;
+    public readonly bool IsRestoredHere => IsHeld && (State != LeaseState.Recovered || Knowledge.HasSentClaim);
 
     /// <summary>Whether the holders were loaded, but another activation may still change them. The lease does not end
     /// with its last holder until an extension has claimed it, which fails if they have changed.</summary>

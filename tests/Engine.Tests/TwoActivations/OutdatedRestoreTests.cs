@@ -311,6 +311,29 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
     }
 
+    /// <summary>The grain has seen the claim, so it no longer restores the lease.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    public void Lease_WhoseClaimHasAnUnknownOutcome_IsRestoredByTheClaimant(LockMode mode, bool failsAfterTheLoss)
+    {
+        var lease = Hold(Grain, Request(1, mode));
+        Standby.Renew(lease);
+        Standby.AnswerFrom(Key.Store);
+        Key.Store.Apply(Standby.Effect, Key.Now);
+        Key.Run(Grain, rig => rig.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence));
+        Key.GoBackTo(new());
+
+        Key.Run(Grain, static rig => rig.Reclaim());
+        Key.Run(Standby, rig => failsAfterTheLoss
+            ? [.. rig.Reclaim(), .. rig.Failed(), .. rig.Machine.MayHaveLostLease ? rig.Reclaim() : []]
+            : [.. rig.Failed(), .. rig.Reclaim()]);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+    }
+
     [Fact]
     public void SavedPermit_ThatTheRestoredLeaseLacks_CanBeResumed()
     {
