@@ -73,13 +73,14 @@ internal sealed class ScriptedStore : Store
     private static RestoredLease? LeaseIn(MasterState state) => state.ToStoredState().Lease;
 
     /// <summary>While no id has a majority of the voters, no activation can change the lease. It then only has to keep
-    /// other grants out, for which it needs no journal.</summary>
+    /// other grants out, for which it needs no journal. Beside a restarted master, one voter is enough for that.
+    /// </summary>
     private RestoredLease[] OfQuorum()
     {
         MasterState[] states = [.. _masters.Where(IsVoter).Select(static master => master.Load())];
         return RedlockReader.Judge(states, _masters.Length).Lease is { } found
             && states.Count(state => state.Held == found.Lease.Reveal()) >= RedlockQuorum.MajorityOf(_masters.Length)
-            ? [found]
+            ? [found with { Left = TimeMath.Later(found.Left, Lease!.Left) }]
             : [.. states.Select(LeaseIn).OfType<RestoredLease>().Where(lease => lease.Left <= Lease?.Left)
                 .Select(static lease => lease with { Journal = null })];
     }
