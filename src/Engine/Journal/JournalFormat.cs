@@ -100,9 +100,9 @@ internal static class JournalFormat
     public static IEnumerable<LeaseId> ReadFormerIds(string text) =>
         ReadEndedIds(text).Where(static id => id.IsOfGroup);
 
-    /// <summary>Reads the holders that have ended and were not admitted again, oldest first.</summary>
-    public static IEnumerable<LeaseId> ReadEndedHolders(string text) => ReadEndedIds(text)
-        .Where(static id => !id.IsOfGroup).Except((ReadHolders(text) ?? []).Select(static holder => holder.Lease));
+    /// <summary>Reads the holders that have ended, oldest first. A later line may have admitted one again.</summary>
+    public static IEnumerable<LeaseId> ReadEndedHolders(string text) =>
+        ReadEndedIds(text).Where(static id => !id.IsOfGroup);
 
     /// <summary>Reads the last record of one holder, without parsing the whole journal.</summary>
     /// <returns>Null if the holder has ended, or is not listed.</returns>

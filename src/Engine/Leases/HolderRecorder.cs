@@ -158,7 +158,6 @@ internal sealed class HolderRecorder
     {
         var version = journal?.Commit.Version ?? 0;
         _formerIds.AddRange(JournalFormat.ReadFormerIds(journal?.Text ?? ""));
-        EndedHolders.Add(JournalFormat.ReadEndedHolders(journal?.Text ?? ""));
         var ended = _ended.Where(static each => each.Reason.IsFinal()).Select(static each => each.Lease).ToHashSet();
         _storedVersion = version;
         _formerVersion = version;

@@ -18,6 +18,8 @@ internal static class HolderRecovery
             return;
         }
 
+        recorder.EndedHolders.Add(
+            JournalFormat.ReadEndedHolders(text).Except(records.Select(static record => record.Lease)));
         var elapsed = found.Journal.AgeAt(found.Left);
         var clockOffset = now - (commit.At + elapsed);
         foreach (var record in records.Where(record => record.Until + clockOffset > now))
