@@ -72,10 +72,19 @@ internal sealed class GrantRules(World world, History history)
         }
     }
 
-    /// <summary>A stall can outlast the grace period. No process reaches Redis then, so none restores or grants.
-    /// </summary>
-    private bool IsRestoreStalled(Claim claim) => history.DataLossesOf(claim, Now) is not []
-        && world.Faults.During(Now - History.Lag, Now).Exists(static fault => fault.Kind == Switch.StoreStalls);
+    /// <summary>Whether Redis has lost data, and no silo reaches it now. None can then restore a lease or prolong the
+    /// grace period, but none grants the lock either.</summary>
+    private bool IsRestoreStalled(Claim claim)
+    {
+        var faults = world.Faults.During(Now - History.Lag, Now);
+        var silos = world.Cluster.Silos.Where(silo => silo.HostsLocks && history.EndOf(silo.Node) > Now);
+        return history.DataLossesOf(claim, Now) is not []
+            && (faults.Exists(static fault => fault.Kind == Switch.StoreStalls)
+                || (claim.Caller.Service is null && silos.All(IsSilent)));
+
+        bool IsSilent(SiloProcess silo) =>
+            faults.Exists(fault => fault.Victim == silo.Node && fault.Kind is Switch.SiloPauses or Switch.StoreCuts);
+    }
 
     /// <summary>Validity counts from before a renewal was sent, so its end shows when that was.</summary>
     private void CheckRenewalAfterRevoke(Claim claim)
