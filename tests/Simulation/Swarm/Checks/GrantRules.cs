@@ -66,24 +66,21 @@ internal sealed class GrantRules(World world, History history)
         if (_stored.FindGap(claim) is { } gap)
         {
             var excuse = world.Store.IsInGracePeriod ? Excuse.GracePeriod
-                : IsRestoreStalled(claim) ? Excuse.LeaseNotRestored
+                : IsRestoreDelayed(claim) ? Excuse.LeaseNotRestored
                 : history.Holders.Select(other => ExcuseOf(claim, other)).OfType<Excuse>().FirstOrDefault();
             world.Report.AddUnlessExcused(excuse, Rule.Stored, $"{claim} is valid, but the store has {gap}");
         }
     }
 
-    /// <summary>Whether Redis has lost data, and no silo reaches it now. None can then restore a lease or prolong the
-    /// grace period, but none grants the lock either.</summary>
-    private bool IsRestoreStalled(Claim claim)
+    /// <summary>Whether a fault still delays the restore of a lost lease. A process without a server could then be
+    /// granted the lock, even if this run has none.</summary>
+    private bool IsRestoreDelayed(Claim claim)
     {
-        var faults = world.Faults.During(Now - History.Lag, Now);
-        var silos = world.Cluster.Silos.Where(silo => silo.HostsLocks && history.EndOf(silo.Node) > Now);
-        return history.DataLossesOf(claim, Now) is not []
-            && (faults.Exists(static fault => fault.Kind == Switch.StoreStalls)
-                || (claim.Caller.Service is null && silos.All(IsSilent)));
-
-        bool IsSilent(SiloProcess silo) =>
-            faults.Exists(fault => fault.Victim == silo.Node && fault.Kind is Switch.SiloPauses or Switch.StoreCuts);
+        var losses = history.DataLossesOf(claim, Now);
+        var isStoreSilent = losses.Exists(loss => loss.Until > Now)
+            || world.Faults.During(Now - History.Lag, Now).Exists(static fault => fault.Kind == Switch.StoreStalls);
+        var isProcessFailing = world.Faults.During(Now - History.RetryTime, Now).Exists(KeepsFromRestoring);
+        return losses.Exists(loss => isStoreSilent || (isProcessFailing && HaveAllRestorersFailed(claim, loss)));
     }
 
     /// <summary>Validity counts from before a renewal was sent, so its end shows when that was.</summary>
@@ -197,19 +194,30 @@ internal sealed class GrantRules(World world, History history)
 
     /// <summary>The cases of "When a lease is not restored" in docs/stores/REDIS.md.</summary>
     private bool HadNoRestorer(Claim claim) => history.DataLossesOf(claim, Now).Exists(loss =>
-    {
-        var restoredAt = loss.Until + (2 * History.RetryTime);
-        var faults = world.Faults.During(loss.From, restoredAt);
-        var silos = world.Cluster.Silos.FindAll(silo => silo.HostsLocks && silo.StartedAt < loss.From);
+        HaveAllRestorersFailed(claim, loss) && (claim.Caller.Service is not null || MayGrantBeforeRestore(loss)));
 
-        // Silos that keep running wait for each other, so only another process can grant the lock meanwhile.
-        var mayGrantEarly = world.Settings.Has(Switch.DirectCallers) || world.Settings.Has(Switch.ThirdPartyLocks)
-            || silos.Exists(silo => history.EndOf(silo.Node) <= restoredAt);
+    private bool HaveAllRestorersFailed(Claim claim, Fault loss)
+    {
+        var faults = world.Faults.During(loss.From, RestoredAt(loss)).FindAll(KeepsFromRestoring);
         return claim.Caller.Service is not null
             ? HasFailed(claim.Origin.Caller.Node)
-            : mayGrantEarly && silos.TrueForAll(silo => HasFailed(silo.Node));
+            : SilosBefore(loss).All(silo => HasFailed(silo.Node));
 
-        bool HasFailed(Node process) => history.EndOf(process) <= restoredAt || faults.Exists(
-            fault => fault.Victim == process && fault is { IsOfMessage: false, Kind: not Switch.Deactivations });
-    });
+        bool HasFailed(Node process) =>
+            history.EndOf(process) <= RestoredAt(loss) || faults.Exists(fault => fault.Victim == process);
+    }
+
+    /// <summary>Silos that keep running wait for each other, so only another process can grant the lock meanwhile.
+    /// </summary>
+    private bool MayGrantBeforeRestore(Fault loss) =>
+        world.Settings.Has(Switch.DirectCallers) || world.Settings.Has(Switch.ThirdPartyLocks)
+        || SilosBefore(loss).Any(silo => history.EndOf(silo.Node) <= RestoredAt(loss));
+
+    private IEnumerable<SiloProcess> SilosBefore(Fault loss) =>
+        world.Cluster.Silos.Where(silo => silo.HostsLocks && silo.StartedAt < loss.From);
+
+    private static TimeSpan RestoredAt(Fault loss) => loss.Until + (2 * History.RetryTime);
+
+    private static bool KeepsFromRestoring(Fault fault) =>
+        fault is { Victim: not null, IsOfMessage: false, Kind: not Switch.Deactivations };
 }
