@@ -163,6 +163,10 @@ public sealed partial class LockMachine
         {
             ExpectHoldersOfLostLease(migration.LeaseUntil!.Value, migration.Permits);
         }
+        else if (ConsultsStore && _lease.IsHeld && migration.HasUndone(lease!))
+        {
+            KeepReturnedUpgrade(migration.LeaseUntil!.Value, migration.MayBeLost);
+        }
     }
 
     private void AdoptUnlessEnded(RestoredLease? lease, FencingToken fence, TimeSpan askedAt)

@@ -68,7 +68,7 @@ public sealed partial class LockMachine
                 break;
             case Reaction.ExpectUnknownHolders:
                 _lease.OnFoundLonger(evidence.HeldFor, Now);
-                ExpectUnknownHolders();
+                ExpectUnknownHolders(_lease.Deadline);
                 break;
             case Reaction.RepeatClaim:
                 RepeatClaim(found);
@@ -134,13 +134,13 @@ public sealed partial class LockMachine
         if (Recorder!.OnClaimLost(found.Journal!) || !found.MayHaveEnded)
         {
             // Another activation has written the lease since, and the claim replaces its records of the holders.
-            ExpectUnknownHolders();
+            ExpectUnknownHolders(_lease.Deadline);
         }
     }
 
-    private void ExpectUnknownHolders()
+    private void ExpectUnknownHolders(TimeSpan until)
     {
-        _holders.ExpectUnknown(_lease, _lease.Deadline);
+        _holders.ExpectUnknown(_lease, until);
         ReopenUncertainExpiries();
     }
 
@@ -151,7 +151,7 @@ public sealed partial class LockMachine
     {
         _holders.Permits.Inherit(permits);
         _lease.OnRestoredElsewhere(Earlier(until - Now, _limits.MaxTtl), Now);
-        ExpectUnknownHolders();
+        ExpectUnknownHolders(_lease.Deadline);
         _renewals.RewriteLease();
     }
 
@@ -279,9 +279,8 @@ public sealed partial class LockMachine
         var claimedAs = _lease is { IsUnclaimed: true, Id.IsOfGroup: true } && found is { Lease.IsOfGroup: true }
             ? _lease.Id
             : default;
-        var mayBeLostUntil = _lease.MayBeLost ? _lease.Deadline : LongAgo;
+        var known = _lease;
         var permits = _holders.PermitsInUse;
-        var wasRestorer = _lease.IsRestoredHere;
         ForgetLease();
         if (found is not null && IsOwnSharedLease(found))
         {
@@ -294,11 +293,15 @@ public sealed partial class LockMachine
         {
             _pause.OnOutsideEnded();
             Adopt(found, fence, _store.Since);
-            if (mayBeLostUntil > Now && _holders.AreSeveral)
+            if (known.MayBeLost && known.Deadline > Now && _holders.AreSeveral)
             {
-                ExpectHoldersOfLostLease(mayBeLostUntil, permits);
+                ExpectHoldersOfLostLease(known.Deadline, permits);
             }
-            else if (wasRestorer && _holders is { Unknown: not null, LacksOnlyReaders: false })
+            else if (known.HasUndone(found))
+            {
+                KeepReturnedUpgrade(known.Deadline, known.MayBeLost);
+            }
+            else if (known.IsRestoredHere && _holders is { Unknown: not null, LacksOnlyReaders: false })
             {
                 // A former owner may have restored the lease, and left it to this activation since.
                 _lease.On(LeaseEvent.HandedOver);

@@ -44,9 +44,9 @@ internal struct Lease
     /// from before the call, so after a slow load it is less than another activation may have promised.</summary>
     public TimeSpan FoundUntil;
 
-    /// <summary>When it expires according to the activation that it has migrated from, or null. The store may show an
-    /// earlier expiry, if a replica has missed the last renewal.</summary>
-    public TimeSpan? MigratedUntil;
+    /// <summary>Until when its holders were valid before it was loaded, or null if that is unknown. The store may show
+    /// an earlier expiry, if a replica has missed the last renewal.</summary>
+    public TimeSpan? PromisedUntil;
 
     /// <summary>The holder that the store records for recovery. Of several holders it is the first.</summary>
     public HolderName Holder;
@@ -167,6 +167,11 @@ internal struct Lease
 
     /// <summary>Whether the store may have the lease under the given id.</summary>
     public readonly bool IsStoredAs(LeaseId id) => IsHeld && (id == Id || id == Former);
+
+    /// <summary>Whether a stored lease is an upgrade that this machine has undone, so that a data loss has brought it
+    /// back. Any later upgrade has a higher token.</summary>
+    public readonly bool HasUndone(RestoredLease found) =>
+        IsRestoredHere && found.Lease != Former && found.IsUpgradeOf(Id) && found.Token.Value <= Fence;
 
     /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
@@ -310,7 +315,7 @@ internal struct Lease
             Deadline = Later(Deadline, found.Deadline),
             MayLastUntil = MayLastUntil,
             FoundUntil = Later(FoundUntil, found.FoundUntil),
-            MigratedUntil = MigratedUntil,
+            PromisedUntil = PromisedUntil,
         };
     }
 

@@ -63,6 +63,10 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool MayBeRestoredAs(LeaseId adopted, FencingToken fence, TimeSpan now) =>
         IsRenamedTo(adopted, now) && (MayBeLost || fence < Left.Fence);
 
+    /// <inheritdoc cref="Lease.HasUndone"/>
+    public bool HasUndone(RestoredLease found) => Left is { IsRecovered: false, Lease.Lease: var shared }
+        && found.IsUpgradeOf(shared) && found.Token <= Left.Fence;
+
     /// <summary>Whether the store has the exported lease under another id, with less time or without one of its holds,
     /// and no data loss is known. Another activation or a slow migration may be the cause, or a loss that has yet to be
     /// noticed.</summary>
@@ -141,7 +145,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         }
 
         lease.GrantedAt = At - Left.HeldFor;
-        lease.MigratedUntil = LeaseUntil;
+        lease.PromisedUntil = LeaseUntil;
         if (holders.Only is { } only)
         {
             Complete(ref lease, only, exported, withHolds);

@@ -47,4 +47,7 @@ public sealed partial record RestoredLease
     /// <summary>The lease's remaining time, counted from when the store was read.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required TimeSpan Left { get; init; }
+
+    /// <summary>Whether this is the exclusive lease that a reader of the given shared lease has upgraded to.</summary>
+    internal bool IsUpgradeOf(LeaseId shared) => shared.IsOfGroup && Lease.IsIn(shared);
 }

@@ -54,6 +54,23 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
         Assert.Equal(AnswerKind.Busy, TryAsRival());
     }
 
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Holder_WhoseLeaseWasExtendedForAnotherOne_IsKeptForTheTimeThatHasMigrated(LockMode mode)
+    {
+        var (lease, next) = MigrateAndLoadFromReplica(mode);
+        var other = Hold(next, Request(2, mode) with { Ttl = TimeSpan.FromSeconds(40) });
+
+        Key.Run(next, static rig => rig.Reclaim());
+        Release(next, other, hold: 2);
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, Acquire(next, Request(3)).Kind);
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+        Renew(next, lease);
+    }
+
     private (LeaseId Lease, Rig Next) MigrateAndLoadFromReplica(LockMode mode)
     {
         var lease = Hold(Grain, Request(1, mode));
