@@ -129,8 +129,8 @@ internal struct Lease
     /// <summary>Whether this machine writes the lease again after a data loss.</summary>
     public readonly bool IsRestoredHere => IsHeld && (State != LeaseState.Recovered || Knowledge.HasSentClaim);
 
-    /// <summary>Whether the holders were loaded, but another activation may still change them. The lease does not end
-    /// with its last holder until an extension has claimed it, which fails if they have changed.</summary>
+    /// <summary>Whether all holders were loaded, but another activation may still change them. The extension that
+    /// claims the lease fails if it has.</summary>
     public readonly bool AwaitsClaim => Knowledge.HasLoadedHolders && IsUnclaimed;
 
     /// <summary>Whether this machine granted it, and has seen no change by another activation. Any other lease may last
