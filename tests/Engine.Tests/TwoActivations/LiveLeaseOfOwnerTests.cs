@@ -1,7 +1,7 @@
 namespace LockActors.Engine.Tests;
 
-/// <summary>The standby loads a shared lease that has unknown holders for a part of its time. The grain goes on serving
-/// a holder with a short TTL, which does not prolong that lease.</summary>
+/// <summary>The standby knows a shared lease that the store has under the id of its owner. The owner goes on serving a
+/// holder with a short TTL, which does not prolong that lease.</summary>
 public sealed class LiveLeaseOfOwnerTests : GrainAndStandby
 {
     private const int ShortTtl = 10;
@@ -50,6 +50,28 @@ public sealed class LiveLeaseOfOwnerTests : GrainAndStandby
         Release(Standby, longHolder, hold: 1);
 
         Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
+    [Theory]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Release_AfterAFailoverHasUndoneTheClaimOfTheStandby_LeavesTheLease(LockMode mode)
+    {
+        var longHolder = Hold(Grain, Request(1, mode));
+        var replica = Key.Store.Copy();
+        Renew(Standby, longHolder);
+        Key.GoBackTo(replica);
+        Standby.Reclaim();
+        Standby.AnswerFrom(replica);
+        Standby.Load(replica.Load(Key.Now).Lease! with { MayHaveEnded = true }, replica.Fence);
+        Standby.Failed();
+        Pass(5);
+        var shortHolder = Hold(Grain, Request(2, mode) with { Ttl = TimeSpan.FromSeconds(ShortTtl) });
+
+        Release(Standby, longHolder, hold: 1);
+
+        Assert.Equal(AnswerKind.Busy, TryAsRival());
+        Renew(Grain, shortHolder);
     }
 
     /// <summary>Makes a lease of 90 s, with unknown holders for the first 30 s.</summary>
