@@ -252,9 +252,9 @@ public sealed partial class LockMachine
             _holders.Permits.Inherit(lease.Permits);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
             ReopenUncertainExpiries();
-            if (lease.Token < _tokens.Stored.LastOfWriter && !lease.Lease.IsOfSemaphore)
+            if (lease.Token < _tokens.Stored.FirstOfLatestLease && !lease.Lease.IsOfSemaphore)
             {
-                // A standby has restored the lease from outdated memory. Its new readers come after that writer.
+                // A standby has restored the lease from outdated memory. Its new readers come after the later lease.
                 _lease.Token = _tokens.Next(At);
                 _lease.Fence = _lease.Token.Value;
             }

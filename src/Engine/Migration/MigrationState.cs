@@ -98,7 +98,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             : LeaseAt(now);
 
     /// <summary>Gives an adopted read lock the exported token, if that is higher. The previous activation has then
-    /// found the lease after a later writer, and had yet to store the token for its new readers.</summary>
+    /// found the lease after a later one, and had yet to store the token for its new readers.</summary>
     public void KeepTokenOfReaders(ref Lease adopted)
     {
         if (Left.Lease is { Mode: LockMode.Shared } exported && adopted.Id.IsSameGroup(exported.Lease)

@@ -62,6 +62,21 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
     }
 
     [Fact]
+    public void Reader_ThatJoinsTheOutdatedLease_GetsNoLowerTokenThanTheLastUpgradeableReader()
+    {
+        Release(Grain, Hold(Standby, Request(1, LockMode.Upgradeable)), 1);
+        Pass(1);
+        var last = Acquire(Grain, Request(2, LockMode.Upgradeable));
+        Release(Grain, last.Lease, 2);
+        LoseDataAndRestoreAtStandby();
+
+        var next = Acquire(Grain, Request(3, LockMode.Upgradeable));
+
+        Assert.Equal(AnswerKind.Granted, next.Kind);
+        Assert.True(next.Token >= last.Token);
+    }
+
+    [Fact]
     public void Reader_ThatJoinsTheOutdatedLeaseAfterAnEviction_GetsAHigherTokenThanTheLastWriter()
     {
         var lease = Hold(Standby, Request(1, LockMode.Upgradeable));
