@@ -44,8 +44,8 @@ internal struct Lease
     /// from before the call, so after a slow load it is less than another activation may have promised.</summary>
     public TimeSpan FoundUntil;
 
-    /// <summary>Until when its holders were valid before it was loaded, or null if that is unknown. The store may show
-    /// an earlier expiry, if a replica has missed the last renewal.</summary>
+    /// <summary>Until when its holders were valid before it was loaded, or null. The store may have shown an earlier
+    /// expiry, if a replica has missed the last renewal.</summary>
     public TimeSpan? PromisedUntil;
 
     /// <summary>The holder that the store records for recovery. Of several holders it is the first.</summary>

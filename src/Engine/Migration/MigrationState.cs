@@ -145,7 +145,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         }
 
         lease.GrantedAt = At - Left.HeldFor;
-        lease.PromisedUntil = LeaseUntil;
+        lease.PromisedUntil = LeaseUntil > lease.FoundUntil ? LeaseUntil : null;
         if (holders.Only is { } only)
         {
             Complete(ref lease, only, exported, withHolds);
