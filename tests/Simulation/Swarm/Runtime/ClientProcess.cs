@@ -1,4 +1,3 @@
-using System.Globalization;
 using LockActors.Contracts;
 using Orleans.Runtime.Messaging;
 
@@ -31,11 +30,10 @@ internal sealed class ClientProcess(World world, string name) : OrleansProcess(w
         });
     }
 
-    /// <summary>Whether the router has chosen an id because it shares the lock's gateway. Orleans' hash codes differ in
-    /// each process, so no other id goes by its bucket, or a seed would not repeat its run.</summary>
-    private static bool IsChosenBesideLock(GrainId id) => id.Type == LockGrainTypes.SiloStandbyType
-        && int.TryParse(id.Key.ToString(), CultureInfo.InvariantCulture, out var number) && number < 1000
-        && (id.GetHashCode() - (long)GrainDirectory.Lock.GetHashCode()) % GatewayBuckets == 0;
+    /// <summary>Whether the router has chosen an id to ping the gateway of an overdue call. With one bucket, that is
+    /// its first candidate. The model gives it the lock's gateway.</summary>
+    private static bool IsChosenBesideLock(GrainId id) =>
+        id.Type == LockGrainTypes.SiloStandbyType && id.Key.ToString() == "0";
 
     private SiloProcess? GatewayOf(GrainId target)
     {

@@ -12,8 +12,9 @@ namespace LockActors.Simulation.Swarm;
 /// <summary>An Orleans client or a silo, with the services that the product expects of Orleans in both.</summary>
 internal abstract class OrleansProcess(World world, string name) : IDisposable
 {
-    /// <summary>Few buckets keep the router's search for an id in a given bucket short.</summary>
-    protected const int GatewayBuckets = 16;
+    /// <summary>Orleans' hash codes differ in each process. With further buckets, two grains would share one by chance,
+    /// and a seed would not repeat its run.</summary>
+    private const int GatewayBuckets = 1;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 
