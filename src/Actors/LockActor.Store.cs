@@ -148,9 +148,11 @@ public sealed partial class LockActor
             return await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false);
         }
 
+        // Once this silo has restored its leases after a loss, the machine knows of that loss. But if no loss was
+        // noticed, the probe has failed, and one may yet be reported.
         return Read(machine => machine.IsContradictedBy(loaded))
             && await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false)
-            && !_table.HasRestoredLeases;
+            && !(_table.HasRestoredLeases && coordinator.IsRestoringSince(settledLosses));
     }
 
     private Decision ApplyReply_NeedsTurn(StoreReply reply, Moment now)

@@ -180,10 +180,12 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(expected, (await TryAsync(mode)).Outcome);
     }
 
-    /// <summary>The silo has restored its own leases before the state arrives. The former owner has yet to do so, and
-    /// a write of another activation has put the lease into a later epoch, which lacks the second hold.</summary>
-    [Fact]
-    public async Task MigratedHold_ThatArrivesAfterAFailoverHasLostIt_KeepsOthersOut()
+    /// <summary>The silo has restored its own leases before the state arrives, or its probe for a loss gets no answer.
+    /// A write of another activation has put the lease into a later epoch, which lacks the second hold.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task MigratedHold_ThatArrivesAfterAFailoverHasLostIt_KeepsOthersOut(bool isLossNoticed)
     {
         var first = new LockRequest { Id = RequestId.New(), ReentrancyScope = _scope };
         var lease = (await Actor.AcquireAsync(first).Soon()).Grant!.LeaseId;
@@ -194,9 +196,17 @@ public sealed class OutdatedLeaseTests : IDisposable
         using var other = NewTableOfSameService();
         var third = first with { Id = RequestId.New() };
         Assert.True((await other.Get(Key).AcquireAsync(third).Soon()).IsGranted);
-        _coordinator.IsExtending = true;
+        _coordinator.IsExtending = isLossNoticed;
+        _coordinator.HasUnnoticedLoss = !isLossNoticed;
 
         Actor.TakeOver(left!);
+        if (!isLossNoticed)
+        {
+            await Actor.LoadAsync().Soon();
+            _coordinator.HasUnnoticedLoss = false;
+            Actor.Reclaim();
+        }
+
         await Actor.ReleaseAsync(lease, first.Id).Soon();
         await Actor.ReleaseAsync(lease, third.Id).Soon();
 
