@@ -158,7 +158,7 @@ public sealed partial class LockMachine
 
     private void OnLeaseWritten(in StoreEffect grant)
     {
-        _tokens.OnStored(grant.Token);
+        _tokens.OnStored(grant.Token, _lease.Fence);
         if (!grant.Lease.IsOfGroup)
         {
             _tokens.OnWriterGranted(grant.LastToken);

@@ -141,7 +141,12 @@ public sealed partial class LockMachine
         var hasEnded = false;
         if (ConsultsStore)
         {
-            stored = migration.IsNewerThan(stored, fence, Now) ? null : stored;
+            if (migration.IsNewerThan(stored, fence, Now))
+            {
+                stored = null;
+                migration.MayBeLost = true;
+            }
+
             mayBeLost = migration.NeedsRestoring(stored, fence);
             hasEnded = migration.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter);
         }
@@ -252,11 +257,11 @@ public sealed partial class LockMachine
             _holders.Permits.Inherit(lease.Permits);
             HolderRecovery.Load(lease, ref _lease, ref _holders, Recorder, Ended, Now);
             ReopenUncertainExpiries();
-            if (lease.Token < _tokens.Stored.FirstOfLatestLease && !lease.Lease.IsOfSemaphore)
+            if (lease.Mode == LockMode.Shared)
             {
-                // A standby has restored the lease from outdated memory. Its new readers come after the later lease.
-                _lease.Token = _tokens.Next(At);
-                _lease.Fence = _lease.Token.Value;
+                _lease.Token = _tokens.OfReadersOf(lease);
+                _lease.Fence = Math.Max(_lease.Fence, _lease.Token.Value);
+                _tokens.RaiseTo(_lease.Fence);
             }
         }
         else

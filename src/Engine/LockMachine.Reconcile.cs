@@ -292,7 +292,7 @@ public sealed partial class LockMachine
         if (found is not null && !_tokens.IsSuperseded(found))
         {
             _pause.OnOutsideEnded();
-            Adopt(found, fence, _store.Since);
+            Adopt(known.WithTokenOfReaders(found), fence, _store.Since);
             if (known.MayBeLost && known.Deadline > Now && _holders.AreSeveral)
             {
                 ExpectHoldersOfLostLease(known.Deadline, permits);

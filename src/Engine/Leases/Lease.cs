@@ -173,6 +173,13 @@ internal struct Lease
     public readonly bool HasUndone(RestoredLease found) =>
         IsRestoredHere && found.Lease != Former && found.IsUpgradeOf(Id) && found.Token.Value <= Fence;
 
+    /// <summary>Gives a stored read lock this lease's token, if it is an earlier write of this lease that a standby has
+    /// restored. The readers that were granted here share that token.</summary>
+    public readonly RestoredLease WithTokenOfReaders(RestoredLease found) =>
+        found.Mode == LockMode.Shared && Id.IsSameGroup(found.Lease) && found.Token < Token
+            ? found with { Token = Token }
+            : found;
+
     /// <summary>Whether a token is the lease's own, or one that its client issues in a local hand-off.</summary>
     public readonly bool HasToken(FencingToken token) => token >= Token && token.Value - Token.Value < TokenBlock;
 

@@ -4,4 +4,6 @@ namespace LockActors.Engine;
 /// store only because it was restored from outdated memory or from a snapshot.</summary>
 /// <param name="FirstOfLatestLease">The first token of the latest lease that was written or extended.</param>
 /// <param name="LastOfWriter">The last token of the latest exclusive lease that was granted.</param>
-internal readonly record struct StoredTokens(FencingToken FirstOfLatestLease, FencingToken LastOfWriter);
+/// <param name="Highest">The highest token of any of those leases.</param>
+internal readonly record struct StoredTokens(
+    FencingToken FirstOfLatestLease, FencingToken LastOfWriter, FencingToken Highest);

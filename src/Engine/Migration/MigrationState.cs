@@ -81,9 +81,10 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         && (shared.Token < lastWriter || (!MayBeLost && fence > Left.Fence));
 
     /// <summary>Whether the exported lease is newer than the stored one, because the store has reverted to an earlier
-    /// state.</summary>
+    /// state, or a standby has restored an outdated lease. Such a restore can raise the fencing counter.</summary>
     public bool IsNewerThan(RestoredLease? found, FencingToken fence, TimeSpan now) =>
-        found is not null && LeaseAt(now) is { } exported && fence < exported.Token
+        found is not null && LeaseAt(now) is { } exported
+        && (fence < exported.Token || HasEndedBefore(found, exported))
         && !(found.Lease.IsOfGroup && exported.Lease.IsSameGroup(found.Lease));
 
     /// <summary>The exported lease with its remaining time, for a store that has lost it.</summary>
@@ -204,6 +205,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             holder?.MarkDone(done);
         }
     }
+
+    /// <summary>Whether the token of a stored lease shows that it ended before the exported one began. It does not for
+    /// the read lock of an upgrade that may have been undone.</summary>
+    private bool HasEndedBefore(RestoredLease found, RestoredLease exported) =>
+        !Left.IsRecovered && found.Token < exported.Token
+        && (!exported.IsUpgradeOf(found.Lease) || Left is { MayLackHolders: false, Readers.Count: 0 });
 
     private bool IsRenamedTo(LeaseId id, TimeSpan now) => !Left.IsRecovered && id.IsOfGroup
         && LeaseAt(now) is { Lease: var exported } && exported != id && exported.IsSameGroup(id);

@@ -77,6 +77,23 @@ public sealed class OutdatedRestoreTests : GrainAndStandby
     }
 
     [Fact]
+    public void Readers_WhoseLeaseIsRestoredFromAnEarlierWrite_KeepOneToken()
+    {
+        var first = Acquire(Grain, Request(1, LockMode.Shared));
+        var written = Key.Store.Load(Key.Now).Lease!;
+        var earlier = written with { Lease = written.Lease.Next(), Token = new(written.Token.Value - 5) };
+        Pass(1);
+        Grain.Reclaim();
+        Grain.Refused(StoreRefusalKind.HeldByOther, heldFor: 29, fence: earlier.Token.Value);
+        var journal = written.Journal! with { Commit = written.Journal.Commit with { Version = 9 } };
+
+        Grain.Load(earlier with { Journal = journal }, earlier.Token.Value);
+
+        Assert.Equal((StoreVerb.Extend, earlier.Lease), (Grain.Effect.Verb, Grain.Effect.Old));
+        Assert.Equal(first.Token, Grain.Effect.Token);
+    }
+
+    [Fact]
     public void Reader_ThatJoinsTheOutdatedLeaseAfterAnEviction_GetsAHigherTokenThanTheLastWriter()
     {
         var lease = Hold(Standby, Request(1, LockMode.Upgradeable));
