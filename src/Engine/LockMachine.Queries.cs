@@ -99,11 +99,12 @@ public sealed partial class LockMachine
     }
 
     /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither
-    /// known here nor among the loaded ones. A recovered lease whose extension was refused counts as unknown,
-    /// because only another activation would restore it.</summary>
+    /// known here nor among the loaded ones. So does a recovered lease whose extension was refused, if the store has
+    /// only earlier leases, because only another activation would restore it.</summary>
     internal bool LacksCallersLeaseOrHold(RestoredLease[] loaded)
     {
-        if (loaded is [] && _loader.Refused == StoreCallPurpose.Renew && _lease.State == LeaseState.Recovered)
+        if (_loader.Refused == StoreCallPurpose.Renew && _lease.State == LeaseState.Recovered
+            && Array.TrueForAll(loaded, found => found.Token < _lease.Token))
         {
             return true;
         }

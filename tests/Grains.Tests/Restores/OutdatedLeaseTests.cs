@@ -283,6 +283,24 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(outcome, (await renewal.Soon()).Outcome);
     }
 
+    /// <summary>This activation has only loaded the upgrade, and a replica that lacks it is promoted.</summary>
+    [Fact]
+    public async Task Renewal_WhoseRefusedClaimLoadsAnEarlierLease_IsNotLostAfterADataLoss()
+    {
+        using var first = NewTableOfSameService();
+        var reading = new LockRequest { Id = RequestId.New(), Mode = LockMode.Upgradeable };
+        var held = (await first.Get(Key).AcquireAsync(reading).Soon()).Grant!;
+        var replica = _store[Key].Copy();
+        var upgrade = reading with { Id = RequestId.New(), Raises = held.LeaseId, Wait = TimeSpan.Zero };
+        Assert.True((await first.Get(Key).AcquireAsync(upgrade).Soon()).IsGranted);
+        await Actor.LoadAsync().Soon();
+
+        _store.GoBackTo(Key, replica);
+        _coordinator.HasUnnoticedLoss = true;
+
+        Assert.Equal(RenewOutcome.Unavailable, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+    }
+
     private ActorTable NewTableOfSameService() =>
         new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
         {
