@@ -129,7 +129,7 @@ public sealed partial class LockActor
         var settledLosses = coordinator?.SettledLosses ?? 0;
         var state = await _table.Store.LoadAsync(Key).ConfigureAwait(false);
         if (coordinator is not null && state.IsKnown
-            && await MayPrecedeRestoreAsync(state.Leases, coordinator, settledLosses).ConfigureAwait(false))
+            && await MayPrecedeRestoreAsync(state, coordinator, settledLosses).ConfigureAwait(false))
         {
             state = StoredState.Unanswered("the lease store may have lost data, which not every silo has restored yet");
         }
@@ -141,9 +141,11 @@ public sealed partial class LockActor
     /// <summary>Whether a load may lack a lease or holders that are about to be restored. A caller must then not be
     /// told that it has lost its lease, and this actor must not forget the holders that only it knows.</summary>
     private async ValueTask<bool> MayPrecedeRestoreAsync(
-        RestoredLease[] loaded, IRestoreCoordinator coordinator, int settledLosses)
+        StoredState state, IRestoreCoordinator coordinator, int settledLosses)
     {
-        if (Read(machine => machine.LacksCallersLeaseOrHold(loaded)))
+        var loaded = state.Leases;
+        if (Read(machine =>
+            machine.PrecedesRecoveredLease(loaded, state.Fence) || machine.LacksCallersLeaseOrHold(loaded)))
         {
             return await coordinator.MayBeRestoredAsync(Key, settledLosses).ConfigureAwait(false);
         }

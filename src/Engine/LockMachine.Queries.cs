@@ -98,17 +98,16 @@ public sealed partial class LockMachine
         return Later(Later(held, beingWritten), Later(UnloadedLeaseUntil, _pause.BarredUntil)) - now;
     }
 
+    /// <summary>Whether the load after a refused extension shows an earlier state than the recovered lease, which only
+    /// another activation would restore.</summary>
+    internal bool PrecedesRecoveredLease(RestoredLease[] loaded, FencingToken fence) =>
+        _loader.Refused == StoreCallPurpose.Renew && _lease.State == LeaseState.Recovered
+        && (fence.Value < _lease.StoredFence || Array.TrueForAll(loaded, found => found.Token < _lease.Token));
+
     /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither
-    /// known here nor among the loaded ones. So does a recovered lease whose extension was refused, if the store has
-    /// only earlier leases, because only another activation would restore it.</summary>
+    /// known here nor among the loaded ones.</summary>
     internal bool LacksCallersLeaseOrHold(RestoredLease[] loaded)
     {
-        if (_loader.Refused == StoreCallPurpose.Renew && _lease.State == LeaseState.Recovered
-            && Array.TrueForAll(loaded, found => found.Token < _lease.Token))
-        {
-            return true;
-        }
-
         foreach (var load in _loader.Requests.Asked)
         {
             if (!load.Holder.IsNone && _holders.Find(load.Holder) is null

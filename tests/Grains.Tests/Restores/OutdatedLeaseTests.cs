@@ -301,6 +301,26 @@ public sealed class OutdatedLeaseTests : IDisposable
         Assert.Equal(RenewOutcome.Unavailable, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
     }
 
+    /// <summary>The store has the same lease as before the loaded claim, which has admitted the caller.</summary>
+    [Fact]
+    public async Task Renewal_WhoseRefusedClaimLoadsAnEarlierClaim_IsNotLostAfterADataLoss()
+    {
+        using var first = NewTableOfSameService();
+        using var second = NewTableOfSameService();
+        var permit = new LockRequest { Id = RequestId.New(), Mode = LockMode.Semaphore, Limit = 2 };
+        await first.Get(Key).AcquireAsync(permit).Soon();
+        var earlier = _store[Key].Copy();
+        _clock.Advance(1);
+        var held = (await second.Get(Key).AcquireAsync(permit with { Id = RequestId.New() }).Soon()).Grant!;
+        await Actor.LoadAsync().Soon();
+
+        _store.GoBackTo(Key, earlier);
+        _coordinator.HasUnnoticedLoss = true;
+        _coordinator.IsExtending = true;
+
+        Assert.Equal(RenewOutcome.Unavailable, (await Actor.RenewAsync(held.LeaseId, held.Ttl).Soon()).Outcome);
+    }
+
     private ActorTable NewTableOfSameService() =>
         new(LockLimits.Default, _store, LockActor.Memory, _clock, new ProcessMonitor(_clock))
         {
