@@ -187,7 +187,7 @@ public sealed partial class LockMachine
     private void ContinueMigratedLease(MigrationState migration, RestoredLease adopted, bool mayBeLost)
     {
         var left = migration.Left;
-        migration.Complete(ref _lease, ref _holders, withHolds: Scope is null);
+        migration.Complete(adopted, ref _lease, ref _holders, withHolds: Scope is null);
         if (left.Holds.Count > 0)
         {
             // The holds were loaded a moment ago, so one of them is left.

@@ -132,7 +132,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
 
     /// <summary>Adds the exported holders to the adopted lease.</summary>
     /// <param name="withHolds">Whether the holds of an exclusive lease are taken as they were exported.</param>
-    public void Complete(ref Lease lease, ref Holders holders, bool withHolds)
+    public void Complete(RestoredLease adopted, ref Lease lease, ref Holders holders, bool withHolds)
     {
         var exported = Left.Lease!;
         if (!Left.IsRecovered)
@@ -156,45 +156,10 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         if (lease.KnowsAllHolders)
         {
             CompleteLoaded(ref holders);
-            return;
         }
-
-        // If the lease lasts longer than the exporter knew, a third activation extended it for its own holders.
-        var isExtended = lease.Deadline > At + exported.Left + Drift.Of(exported.Left);
-        var unknownUntil = isExtended ? lease.Deadline : At + Left.OtherReadersFor;
-        holders.Begin(holders.Mode, holders.Permits.Reserved);
-        if (unknownUntil > At)
+        else
         {
-            holders.ExpectUnknown(lease, Earlier(lease.Deadline, unknownUntil));
-        }
-
-        foreach (var each in Left.Readers)
-        {
-            var full = Earlier(lease.Deadline, At + each.Left);
-            var holder = new Holder
-            {
-                Lease = each.Lease,
-                Token = each.Token,
-                Name = each.Holder,
-                TraceId = each.TraceId,
-                Silo = each.HolderSilo,
-                Scope = each.ReentrancyScope,
-                GrantedAt = At - each.HeldFor,
-                Grant = GrantState.ValidUntil(full),
-                RecordedUntil = full,
-            };
-            if (each.ConfirmWithin is { } window)
-            {
-                holder.Grant.AwaitConfirmation(At + window);
-            }
-
-            holder.SetHolds(each.Request);
-            if (each.IsDone)
-            {
-                holder.MarkDone(each.Request);
-            }
-
-            holders.Add(holder);
+            MergeWithLoaded(lease, ref holders, hasJournal: adopted.Journal is not null);
         }
     }
 
@@ -242,6 +207,69 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
                 holders.NoteDue(holder.Deadline);
             }
         }
+    }
+
+    /// <summary>Combines the exported holders with those of a missing or incomplete journal. The exporter may only have
+    /// loaded the lease, whose owner has gone on serving holders.</summary>
+    private void MergeWithLoaded(in Lease lease, ref Holders holders, bool hasJournal)
+    {
+        // If the lease lasts longer than the exporter knew, a third activation extended it for its own holders.
+        var exportedLeft = Left.Lease!.Left;
+        var isExtended = lease.Deadline > At + exportedLeft + Drift.Of(exportedLeft);
+        var unknownUntil = Later(
+            isExtended ? lease.Deadline : At + Left.OtherReadersFor,
+            hasJournal && Left.MayLackHolders ? holders.Unknown!.Deadline : LongAgo);
+        var recorded = holders.Known.ToDictionary(static holder => holder.Lease);
+        holders.Begin(holders.Mode, holders.Permits.Reserved);
+        if (unknownUntil > At)
+        {
+            holders.ExpectUnknown(lease, Earlier(lease.Deadline, unknownUntil));
+        }
+
+        foreach (var each in Left.Readers)
+        {
+            recorded.Remove(each.Lease, out var record);
+            holders.Add(HolderOf(each, Earlier(lease.Deadline, Later(At + each.Left, record?.Deadline ?? LongAgo))));
+        }
+
+        foreach (var holder in recorded.Values)
+        {
+            if (holders.Find(holder.Request) is not null)
+            {
+                // Two activations have granted the request, which can name only one of the holders.
+                holder.SetHolds(default(RequestId));
+            }
+
+            holders.Add(holder);
+        }
+    }
+
+    private Holder HolderOf(LeftReader reader, TimeSpan validUntil)
+    {
+        var holder = new Holder
+        {
+            Lease = reader.Lease,
+            Token = reader.Token,
+            Name = reader.Holder,
+            TraceId = reader.TraceId,
+            Silo = reader.HolderSilo,
+            Scope = reader.ReentrancyScope,
+            GrantedAt = At - reader.HeldFor,
+            Grant = GrantState.ValidUntil(validUntil),
+            RecordedUntil = validUntil,
+        };
+        if (reader.ConfirmWithin is { } window)
+        {
+            holder.Grant.AwaitConfirmation(At + window);
+        }
+
+        holder.SetHolds(reader.Request);
+        if (reader.IsDone)
+        {
+            holder.MarkDone(reader.Request);
+        }
+
+        return holder;
     }
 
     private static LeftReader Of(Holder holder, TimeSpan now) => new()
