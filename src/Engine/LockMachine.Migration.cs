@@ -148,6 +148,12 @@ public sealed partial class LockMachine
             }
 
             mayBeLost = migration.NeedsRestoring(stored, fence);
+            if (mayBeLost && stored is not null && migration.LacksHolder(stored, Now))
+            {
+                // A late write has restored an earlier journal, which claims to be complete.
+                stored = stored with { MayHaveEnded = true };
+            }
+
             hasEnded = migration.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter);
         }
 

@@ -67,11 +67,27 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public bool HasUndone(RestoredLease found) => Left is { IsRecovered: false, Lease.Lease: var shared }
         && found.IsUpgradeOf(shared) && found.Token <= Left.Fence;
 
-    /// <summary>Whether the store has the exported lease under another id, with less time or without one of its holds,
-    /// and no data loss is known. Another activation or a slow migration may be the cause, or a loss that has yet to be
-    /// noticed.</summary>
-    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) => !MayBeLost
-        && Array.Exists(loaded, found => IsRenamedTo(found.Lease, now) || LacksRenewal(found, now) || LacksHold(found));
+    /// <summary>Whether the store has the exported lease under another id, with less time or without one of its
+    /// holders, and no data loss is known. Another activation or a slow migration may be the cause, or a loss that has
+    /// yet to be noticed.</summary>
+    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) => !MayBeLost && Array.Exists(loaded, found =>
+        IsRenamedTo(found.Lease, now) || LacksRenewal(found, now) || LacksHold(found) || LacksHolder(found, now));
+
+    /// <summary>Whether the journal of the exported shared lease lacks a confirmed holder, or its last renewal.
+    /// </summary>
+    public bool LacksHolder(RestoredLease found, TimeSpan now)
+    {
+        if (Left.IsRecovered || Left.Readers.Count == 0 || found.Lease != Left.Lease?.Lease || found.Journal is null)
+        {
+            return false;
+        }
+
+        var readAt = found.Journal.Commit.At + found.Journal.AgeAt(found.Left);
+        var recorded = (JournalFormat.ReadHolders(found.Journal.Text) ?? [])
+            .ToDictionary(static record => record.Lease, record => record.Until - readAt);
+        return Left.Readers.Any(reader =>
+            reader.ConfirmWithin is null && IsShort(recorded.GetValueOrDefault(reader.Lease), At + reader.Left - now));
+    }
 
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
@@ -180,10 +196,12 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     private bool IsRenamedTo(LeaseId id, TimeSpan now) => !Left.IsRecovered && id.IsOfGroup
         && LeaseAt(now) is { Lease: var exported } && exported != id && exported.IsSameGroup(id);
 
-    /// <summary>The exported time includes the drift margin and the duration of the migration, so a stored lease is
-    /// always a little shorter.</summary>
+    /// <summary>An exported time includes the drift margin and the duration of the migration, so a stored one is always
+    /// a little shorter.</summary>
+    private static bool IsShort(TimeSpan stored, TimeSpan exported) => stored < exported * 9 / 10;
+
     private bool LacksRenewal(RestoredLease found, TimeSpan now) =>
-        LeaseAt(now) is { } exported && exported.Lease == found.Lease && found.Left < exported.Left * 9 / 10;
+        LeaseAt(now) is { } exported && exported.Lease == found.Lease && IsShort(found.Left, exported.Left);
 
     private bool LacksHold(RestoredLease found) => found.Lease == Left.Lease?.Lease
         && ScopeJournal.Read(found) is { } journal && !Left.Holds.All(journal.ContainsKey);

@@ -71,6 +71,35 @@ public sealed class RenewalMissedByReplicaTests : GrainAndStandby
         Renew(next, lease);
     }
 
+    /// <summary>A late write has put an earlier journal into the emptied store. Nothing marks it as outdated.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Shared, false)]
+    [InlineData(LockMode.Semaphore, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    public void Holder_ThatACompleteJournalLacksAfterADataLoss_IsKept(LockMode mode, bool lacksOnlyItsRenewal)
+    {
+        var other = Hold(Grain, Request(1, mode) with { Ttl = TimeSpan.FromSeconds(60) });
+        var withoutIt = Key.Store.Copy();
+        var lease = Hold(Grain, Request(2, mode));
+        var earlier = lacksOnlyItsRenewal ? Key.Store.Copy() : withoutIt;
+        Pass(20);
+        Renew(Grain, lease);
+        var next = Key.Start();
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+        Assert.False(next.Machine.IsContradictedBy([Key.Store.Load(Key.Now).Lease!]));
+        Key.GoBackTo(earlier);
+        var isContradicted = next.Machine.IsContradictedBy([earlier.Load(Key.Now).Lease!]);
+
+        Key.Run(next, static rig => rig.Reclaim());
+        Release(next, other, hold: 1);
+        Pass(29);
+
+        Assert.Equal(AnswerKind.Busy, Acquire(next, Request(3)).Kind);
+        Renew(next, lease);
+        Assert.True(isContradicted);
+    }
+
     private (LeaseId Lease, Rig Next) MigrateAndLoadFromReplica(LockMode mode)
     {
         var lease = Hold(Grain, Request(1, mode));
