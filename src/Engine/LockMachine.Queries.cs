@@ -99,9 +99,10 @@ public sealed partial class LockMachine
     }
 
     /// <summary>Whether the load after a refused extension shows an earlier state than the recovered lease, which only
-    /// another activation would restore.</summary>
+    /// another activation would restore. A machine that is restoring the lease itself needs the load to finish that.
+    /// </summary>
     internal bool PrecedesRecoveredLease(RestoredLease[] loaded, FencingToken fence) =>
-        _loader.Refused == StoreCallPurpose.Renew && _lease.State == LeaseState.Recovered
+        _loader.Refused == StoreCallPurpose.Renew && _lease is { State: LeaseState.Recovered, MayBeLost: false }
         && (fence.Value < _lease.StoredFence || Array.TrueForAll(loaded, found => found.Token < _lease.Token));
 
     /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither

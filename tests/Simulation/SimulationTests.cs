@@ -36,6 +36,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("400000781")]
     [InlineData("400001039")]
     [InlineData("400100849")]
+    [InlineData("400305421")]
     [InlineData("401000001-401000040")]
     [InlineData("401000359")]
     [InlineData("402000001-402000040")]
