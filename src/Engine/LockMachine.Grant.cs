@@ -158,12 +158,7 @@ public sealed partial class LockMachine
 
     private void OnLeaseWritten(in StoreEffect grant)
     {
-        _tokens.OnStored(grant.Token, _lease.Fence);
-        if (!grant.Lease.IsOfGroup)
-        {
-            _tokens.OnWriterGranted(grant.LastToken);
-        }
-
+        _tokens.OnStored(grant.Token);
         _scope = ConsultsStore && !_lease.Scope.IsNone
             ? ScopeRecorder.OfGrant(grant, hasJournal: RecordsHolders)
             : null;

@@ -154,7 +154,7 @@ public sealed partial class LockMachine
                 stored = stored with { MayHaveEnded = true };
             }
 
-            hasEnded = migration.HasEndedElsewhere(fence, _tokens.Stored.LastOfWriter);
+            hasEnded = migration.HasEndedElsewhere(fence, _tokens.Stored.FirstOfLatestLease);
         }
 
         var lease = stored ?? (hasEnded ? null : migration.LeaseToRestore(Now));

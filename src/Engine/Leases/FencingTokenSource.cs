@@ -39,19 +39,19 @@ internal struct FencingTokenSource
     public void RaiseTo(long token) => _last = Math.Max(_last, token);
 
     /// <summary>Records that the store has written or extended a lease, so that all earlier ones have ended.</summary>
-    public void OnStored(FencingToken first, long last) => Stored = Stored with
-    {
-        FirstOfLatestLease = new(Math.Max(first.Value, Stored.FirstOfLatestLease.Value)),
-        Highest = new(Math.Max(last, Stored.Highest.Value)),
-    };
+    public void OnStored(FencingToken first) =>
+        Stored = first > Stored.FirstOfLatestLease ? Stored with { FirstOfLatestLease = first } : Stored;
+
+    public void OnLeaseEnded(FencingToken last) =>
+        Stored = last > Stored.LastOfEndedLease ? Stored with { LastOfEndedLease = last } : Stored;
 
     /// <summary>The token for the new readers of a loaded read lock. If the lock precedes a lease that this process has
-    /// stored, a standby has restored it from outdated memory, and they come just after that lease. A token from the
-    /// clock would keep the restore of an even later lease from replacing the read lock.</summary>
+    /// stored, a standby has restored it from outdated memory, and they come just after the last lease that has ended
+    /// here. A higher token would keep the restore of the current lease from replacing the read lock.</summary>
     public readonly FencingToken OfReadersOf(RestoredLease found) =>
-        found.Token < Stored.FirstOfLatestLease ? new(Stored.Highest.Value + 1) : found.Token;
-
-    public void OnWriterGranted(FencingToken last) => Stored = Stored with { LastOfWriter = last };
+        found.Token < Stored.FirstOfLatestLease && found.Token < Stored.LastOfEndedLease
+            ? new(Stored.LastOfEndedLease.Value + 1)
+            : found.Token;
 
     /// <summary>Whether a loaded lease is exclusive, and older than the latest lease that this process has written or
     /// extended.</summary>

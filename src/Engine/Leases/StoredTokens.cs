@@ -3,7 +3,5 @@ namespace LockActors.Engine;
 /// <summary>The latest tokens that the store has accepted from this process. A lease with a lower token can be in the
 /// store only because it was restored from outdated memory or from a snapshot.</summary>
 /// <param name="FirstOfLatestLease">The first token of the latest lease that was written or extended.</param>
-/// <param name="LastOfWriter">The last token of the latest exclusive lease that was granted.</param>
-/// <param name="Highest">The highest token of any of those leases.</param>
-internal readonly record struct StoredTokens(
-    FencingToken FirstOfLatestLease, FencingToken LastOfWriter, FencingToken Highest);
+/// <param name="LastOfEndedLease">The last token of the latest lease that has ended here.</param>
+internal readonly record struct StoredTokens(FencingToken FirstOfLatestLease, FencingToken LastOfEndedLease);

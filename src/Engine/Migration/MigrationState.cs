@@ -90,11 +90,11 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     }
 
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
-    /// shows that, or a later writer does. For an exclusive lease, a later verification detects it instead.</summary>
-    /// <param name="lastWriter">The last token of an exclusive lease that this process has granted.</param>
-    public bool HasEndedElsewhere(FencingToken fence, FencingToken lastWriter) =>
+    /// shows that, or a later lease does. For an exclusive lease, a later verification detects it instead.</summary>
+    /// <param name="latest">The first token of the latest lease that this process has stored.</param>
+    public bool HasEndedElsewhere(FencingToken fence, FencingToken latest) =>
         Left.Lease is { Lease.IsOfGroup: true } shared
-        && (shared.Token < lastWriter || (!MayBeLost && fence > Left.Fence));
+        && (shared.Token < latest || (!MayBeLost && fence > Left.Fence));
 
     /// <summary>Whether the exported lease is newer than the stored one, because the store has reverted to an earlier
     /// state, or a standby has restored an outdated lease. Such a restore can raise the fencing counter.</summary>

@@ -57,6 +57,23 @@ public sealed class EarlierLeaseInTheWayTests : GrainAndStandby
         Assert.InRange(Key.Store.Load(Key.Now).Lease!.Token.Value, last.Token.Value + 1, current.Token.Value - 1);
     }
 
+    /// <summary>The grain has written the current lease, which another activation has claimed since.</summary>
+    [Fact]
+    public void ReadLock_ThatPrecedesALiveLeaseOfTheGrain_StaysBelowIt()
+    {
+        Release(Key.Start(), Hold(Standby, Request(1, LockMode.Shared)), 1);
+        Pass(1);
+        var current = Acquire(Grain, Request(2, LockMode.Semaphore));
+        Renew(Key.Start(), current.Lease);
+        Assert.Equal(AnswerKind.Busy, Acquire(Grain, Request(3)).Kind);
+        Pass(1);
+        RestoreAtStandby();
+
+        Acquire(Grain, Request(4, LockMode.Shared));
+
+        Assert.True(Key.Store.Load(Key.Now).Lease!.Token < current.Token);
+    }
+
     private Rig Migrate()
     {
         var next = Key.Start();
