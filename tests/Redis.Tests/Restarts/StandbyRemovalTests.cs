@@ -77,9 +77,12 @@ public sealed class StandbyRemovalTests
     public async Task Removal_AtAKnownServer_NeedsNoProbe()
     {
         await using var rig = await RedisRig.StartAsync();
-        var store = (RedisLeaseStore)rig.Store(WithGracePeriod);
+        var store = (RedisLeaseStore)rig.Store(WithGracePeriod, time: new SimClock());
         var removal = await PlaceAsync(store, isShared: false);
         var grace = store.Grace!.Monitor.Periods.All[0];
+
+        // Any other probe would make up for the poll too. No timer starts one, and those of the connect end here.
+        await store.Grace.Monitor.ProbeAgainAsync(grace);
         grace.OnPollSkipped();
 
         Assert.Equal(StoreOutcome.Done, (await store.RemoveAsync(Key, removal)).Outcome);
