@@ -28,6 +28,7 @@ internal sealed class RedisLeaseStore
     private readonly PollThrottle _polls = new(TimeProvider.System);
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readChange;
     private readonly Func<LeaseCall, MasterReply, StoreReply> _readRemoval;
+    private readonly Func<LeaseCall, MasterReply, (StoreReply Reply, bool HasMetGracePeriod)> _readRenewal;
 
     // Created with the first connection, which determines the database.
     private SharedWaitQueue? _waitQueue;
@@ -38,6 +39,7 @@ internal sealed class RedisLeaseStore
         _time = time;
         _readChange = ReadChange;
         _readRemoval = ReadRemoval;
+        _readRenewal = (call, reply) => (ReadChange(call, reply), call.HasMetGracePeriod);
         _commands = new RedisCommands(options);
         _recalls = new RecallChannel(options.KeyPrefix, time);
         _probe = new WriteProbe(time);
@@ -387,7 +389,9 @@ internal sealed class RedisLeaseStore
         if (effect.MustExist || Grace?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
             // A renewal may reach a new master before this process has detected the failover.
-            var reply = await ChangeAsync(renewal).ConfigureAwait(false);
+            var command = effect.ServesGrant ? renewal with { AdmitsHolder = true } : renewal;
+            var (reply, hasMetGracePeriod) = await _master.RunAsync(command, Timeout, _readRenewal)
+                .ConfigureAwait(false);
             if (Grace is not null && MayShowDataLoss(reply))
             {
                 // A flush closes no connection. A server that evicts restores leases only in a grace period, and a silo
@@ -395,7 +399,7 @@ internal sealed class RedisLeaseStore
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            if (effect.IsJoinable && Grace?.IsInGracePeriod(renewal.Keys[0]) == true)
+            if (hasMetGracePeriod || (effect.IsJoinable && Grace?.IsInGracePeriod(renewal.Keys[0]) == true))
             {
                 reply = reply.InGracePeriod(effect);
             }
@@ -431,8 +435,9 @@ internal sealed class RedisLeaseStore
         return stored.InGracePeriod(effect);
     }
 
-    /// <summary>Whether an extension serves a grant on a server that has not been probed since the connection changed.
-    /// A promoted replica may have the lease, but lack the write with which another activation has ended it.</summary>
+    /// <summary>Whether the connection has changed during an extension that serves a grant. Its script may be unable
+    /// to read the marker, and a promoted replica may lack the write with which another activation ended the lease.
+    /// </summary>
     private bool MayGrantAtNewMaster(LeaseCommand extension, in StoreEffect effect) =>
         effect.ServesGrant && Grace?.IsServerKnown(extension.Keys[0]) == false;
 

@@ -5,8 +5,7 @@ using LockActors.Redis;
 namespace LockActors.Simulation.Stores;
 
 /// <summary>A connection to the <see cref="ModelRedis"/>, with the real <see cref="GracePeriod"/>. It notices a
-/// data loss as it would a flush: at a poll, or when it writes a new lease. A failover also changes the connection.
-/// </summary>
+/// data loss as it would a flush: at a poll, or when it writes a new lease or a new holder.</summary>
 internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGracePeriod
 {
     public static readonly TimeSpan GracePeriodLength = TimeSpan.FromSeconds(3);
@@ -17,8 +16,6 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     private readonly IStoreLink _link;
     private readonly GracePeriod _grace;
     private readonly GracePeriodExtender _extender = new(GracePeriodLength);
-
-    private int _probedFailovers;
 
     public RedisConnection(ModelRedis redis, IStoreLink link, TimeSpan firstPoll)
     {
@@ -47,7 +44,7 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
     /// since the loss.</summary>
     public async ValueTask<StoreReply> ExtendAsync(LockKey key, StoreEffect effect)
     {
-        var (wasMissing, reclaims) = (false, false);
+        var (wasMissing, reclaims, hasMissedMarker) = (false, false, false);
         var reply = await _link.CallAsync(() =>
         {
             var found = _redis[key].Load(_redis.Now);
@@ -61,11 +58,11 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             }
 
             wasMissing = found.Lease is null;
+            hasMissedMarker = effect.ServesGrant && _redis.Marker != _grace.Marker;
             return _redis.Apply(_link.Node, key, effect, reclaims);
         });
         var isRefusedEarly = reply.Outcome == StoreOutcome.Refused && effect.Ttl > TimeSpan.Zero && !reclaims;
-        var mayGrantAtNewMaster = effect.ServesGrant && _probedFailovers != _redis.Failovers;
-        if ((wasMissing || isRefusedEarly || mayGrantAtNewMaster) && !await ProbeAsync())
+        if ((wasMissing || isRefusedEarly || hasMissedMarker) && !await ProbeAsync())
         {
             return StoreReply.Failed;
         }
@@ -123,7 +120,6 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
         var limit = new[] { _extender.Limit, _grace.AnnouncedLength }.Max();
         var certainFor = _grace.Loss?.CertainFor ?? default;
         var mayWriteMarker = _grace.MayWriteMarker;
-        var failovers = _redis.Failovers;
         var (lacksMarker, report) = await _link.CallAsync<(bool, RestartProbeResult?)>(
             () => _redis.Marker is null && !mayWriteMarker ? (true, null) : (false, _redis.Probe(limit, certainFor)));
         if (lacksMarker)
@@ -137,7 +133,6 @@ internal sealed class RedisConnection : ILeaseStore, IDetectsDataLoss, IHasGrace
             return false;
         }
 
-        _probedFailovers = failovers;
         if (_grace.DetectLoss(report, _grace.Generation) is { } loss)
         {
             _redis.Note($"{_link.Node} notices the data loss");

@@ -29,9 +29,12 @@ internal abstract class LeaseCall(RedisMaster master, LeaseCommand command, Time
     /// admission.</summary>
     public long? Generation { get; set; }
 
-    /// <summary>For a new lease, the <see cref="RestartMarker"/> of the server that admitted it. Null if no marker is
-    /// compared.</summary>
+    /// <summary>The <see cref="RestartMarker"/> of the server that admitted the call, whose grace period was over. Null
+    /// if no marker is compared.</summary>
     public RestartMarker? Marker { get; set; }
+
+    /// <summary>Whether a call that admits a holder was sent in a grace period.</summary>
+    public bool HasMetGracePeriod { get; set; }
 
     /// <summary>Whether the call may share a script with other locks. It needs a connection.</summary>
     public bool MayBeBatched => master.Link.Routing.MayBatch(Connection!);

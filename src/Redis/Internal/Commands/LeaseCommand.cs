@@ -41,8 +41,12 @@ internal sealed record LeaseCommand(LeaseVerb Verb, LockKey Key, RedisKey[] Keys
     /// <summary>Whether the command removes a lease, and must not do so before its lost holders are restored.</summary>
     public bool NeedsAllHolders { get; init; }
 
-    /// <summary>Whether the command may run only on a server whose grace period is over.</summary>
-    public bool AwaitsGracePeriod => Places || NeedsAllHolders;
+    /// <summary>Whether the command extends a lease for a further holder. It runs in a grace period too, but its
+    /// caller must learn of that period.</summary>
+    public bool AdmitsHolder { get; init; }
+
+    /// <summary>Whether the command must not run on a server that has lost data unnoticed.</summary>
+    public bool NeedsKnownServer => Places || NeedsAllHolders || AdmitsHolder;
 
     /// <summary>Whether a holder or an operator relies on the change surviving a failover. A release need not, because
     /// a released lease that reappears has no holder.</summary>

@@ -77,10 +77,10 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
     }
 
     /// <summary>Holds back a call that writes a new lease, or removes one that may have lost holders, until its server
-    /// accepts it. Other calls pass.</summary>
+    /// accepts it. One that admits a holder waits only until its server is known. Other calls pass.</summary>
     public void Admit(LeaseCall call)
     {
-        if (!call.Command.AwaitsGracePeriod)
+        if (!call.Command.NeedsKnownServer)
         {
             master.Send(call);
             return;
@@ -88,7 +88,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
         var grace = PeriodOf(call);
         call.Generation = grace.Generation;
-        if ((master.Check.HidesMarker && call.Command.Places) || !TrySend(call, grace))
+        if ((master.Check.HidesMarker && !call.Command.NeedsAllHolders) || !TrySend(call, grace))
         {
             master.Follow(call, SendInTimeAsync(call));
         }
@@ -108,7 +108,7 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
 
     public void Readmit(LeaseCall call, bool missedMarker)
     {
-        if (!call.Command.AwaitsGracePeriod)
+        if (!call.Command.NeedsKnownServer)
         {
             master.Send(call);
             return;
@@ -182,6 +182,14 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
             if (grace.Left() is not { } left || (left == TimeSpan.Zero && !grace.AdmitsLeases))
             {
                 await ProbeForAsync(call).ConfigureAwait(false);
+            }
+            else if (left > TimeSpan.Zero && call.Command.AdmitsHolder)
+            {
+                // A batch compares only one marker, and the current one would let its new leases into the grace period.
+                call.Marker = null;
+                call.HasMetGracePeriod = true;
+                master.Send(call);
+                return;
             }
             else if (left > MaxDelay || grace.IsExtended || (left > TimeSpan.Zero && !call.Command.Places))
             {
