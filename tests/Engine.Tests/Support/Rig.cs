@@ -175,6 +175,14 @@ internal sealed class Rig
         return Array.FindAll(answers, static answer => answer.Kind != AnswerKind.Loaded);
     }
 
+    /// <summary>The store answers a load with the leases of several lock services.</summary>
+    public Answer[] LoadShared(params RestoredLease[] leases)
+    {
+        Assert.Equal(StoreVerb.Load, Effect.Verb);
+        TakeEffect();
+        return Follow(Machine.StoreLoaded(leases, leases[0].Token, Moment));
+    }
+
     /// <summary>The key goes to another process, where the store tells of the lease that is held, unless it forgot
     /// it.</summary>
     public Answer[] Migrate(double seconds = 0, double clocksDiffer = 0, bool storeLostData = false)
@@ -211,13 +219,13 @@ internal sealed class Rig
         return Follow(Machine.StoreDone(Moment, new(joined), othersWait, permits, new(fence)));
     }
 
-    /// <summary>The store gives the write all the permits and tokens that it asks for.</summary>
     public Answer[] ExtendedForHoldersOnly()
     {
         AcceptEffect();
         return Follow(Machine.StoreDone(Moment, default, othersWait: false, 0, default, admitsNoHolder: true));
     }
 
+    /// <summary>The store gives the write all the permits and tokens that it asks for.</summary>
     public Answer[] PlacedInFull() =>
         Placed(permits: Effect.Batch?.Quotas.LastOrDefault() ?? 0, fence: Effect.LastToken.Value);
 
@@ -228,7 +236,6 @@ internal sealed class Rig
             new StoreRefusal(kind, TimeSpan.FromSeconds(heldFor), new FencingToken(fence)), Moment));
     }
 
-    /// <summary>A store serves the call that the machine is waiting for.</summary>
     /// <summary>Refuses a grant for a key that no load shows, and again after the load that follows.</summary>
     public void RefusedForThirdParty(double heldFor = 20)
     {
@@ -237,6 +244,7 @@ internal sealed class Rig
         Refused(StoreRefusalKind.HeldByOther, heldFor);
     }
 
+    /// <summary>A store serves the call that the machine is waiting for.</summary>
     public Answer[] AnswerFrom(SimLeaseStore store)
     {
         if (Effect.Verb == StoreVerb.Load)
