@@ -404,8 +404,9 @@ public sealed partial class LockMachine
 
         var holder = Admit(waiter, Now);
         var asked = new RenewalRequest(waiter.Call, waiter.Request.Ttl, holder.Lease, waiter.Id, waiter.Caller);
-        if (waiter.Request.Mode == LockMode.Shared)
+        if (waiter.Request is { Mode: LockMode.Shared, IsOverdue: false })
         {
+            // The calls that a pause has held up arrive at once, whatever their rate was.
             Recorder?.OnReaderJoined(Now);
         }
 

@@ -1,3 +1,5 @@
+using LockActors.TestKit;
+
 namespace LockActors.Engine.Tests;
 
 /// <summary>A read lock that gets so many readers that they are recorded in the background.</summary>
@@ -36,6 +38,39 @@ public class HotReadLockTests
 
         Assert.Equal(AnswerKind.Busy, _key.Ask(next, rig => rig.Acquire(3)));
         Assert.Equal(AnswerKind.Renewed, _key.Ask(next, rig => rig.Resume(unrecorded)));
+    }
+
+    /// <summary>The journal is complete again once the unrecorded readers have expired, so its removal by another
+    /// activation is no data loss.</summary>
+    [Fact]
+    public void Lease_ThatEndsElsewhereAfterItsUnknownReaders_IsFreeAtTheActivationThatClaimedIt()
+    {
+        var claimer = _key.Start();
+        Assert.Equal(AnswerKind.Renewed, _key.Ask(claimer, rig => rig.Renew(_recorded, ttl: 90)));
+        _key.Now += TimeSpan.FromSeconds(35);
+        Assert.Equal(AnswerKind.Released, _key.Ask(_key.Start(), rig => rig.Release(_recorded)));
+
+        Assert.Equal(AnswerKind.Granted, _key.Ask(claimer, rig => rig.Acquire(3)));
+    }
+
+    /// <summary>A silo that resumes gets the calls of its whole pause at once, while a standby serves the key.
+    /// </summary>
+    [Fact]
+    public void LateReaders_OfAQuietLock_DoNotMakeItHot()
+    {
+        _key.Now += TimeSpan.FromSeconds(0.2);
+        _key.Run(_first, rig => rig.Expire());
+        for (var number = 200; number < 310; number++)
+        {
+            var late = new LockRequest { Id = Some.Request(number), Mode = LockMode.Shared, IsOverdue = true };
+            var grant = _key.Run(_first, rig => rig.Acquire(late)).Only(AnswerKind.Granted);
+            _key.Run(_first, rig => rig.Release(grant.Lease));
+        }
+
+        var standby = _key.Start();
+        _key.Run(standby, rig => rig.Release(_recorded));
+
+        Assert.Equal(AnswerKind.Granted, _key.Ask(standby, rig => rig.Acquire(3)));
     }
 
     [Fact]
