@@ -22,7 +22,7 @@ internal sealed class Episode(World world, int number)
         var flows = Enumerable.Range(0, _random.Next(3, 8)).Select(RunFlowAsync)
             .Concat(Enumerable.Range(0, world.Settings.Has(Switch.Crowds) ? CrowdSize : 0).Select(JoinCrowdAsync))
             .ToList();
-        await Task.WhenAll([.. flows, world.FaultInjector.RunAsync(number, _window), RevokeAsync()]);
+        await Task.WhenAll([.. flows, world.FaultInjector.RunAsync(number, _window), RevokeAsync(), BurstAsync()]);
         await world.DelayUntilAsync(() => world.Checker.SettlesAt);
 
         // A probe refreshes the memory of an activation, so some episodes leave that stale for the next one.
@@ -55,6 +55,10 @@ internal sealed class Episode(World world, int number)
         await world.DelayUntilAsync(() => start);
         await new Flow(world, random, _window) { Crowd = world.Settings.RandomOf($"crowd {number}") }.RunAsync();
     }
+
+    private Task BurstAsync() => world.Settings.Has(Switch.HotReaders)
+        ? new ReaderBurst(world, world.Settings.RandomOf($"burst {number}"), _window).RunAsync()
+        : Task.CompletedTask;
 
     private async Task RevokeAsync()
     {

@@ -56,6 +56,8 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
         Switch.SecondSilo or Switch.ThirdSilo or Switch.SingleRedis => 0.7,
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo or Switch.Crowds => 0.15,
         Switch.RealScripts or Switch.Redlock => 0.1,
+        Switch.HotReaders => 0.05,
+        Switch.SharingServices => 0.7,
         Switch.MasterCuts or Switch.MasterRestarts => 2.4 * faults,
         Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 0.5,
         Switch.SiloPauses => 2.4 * faults,

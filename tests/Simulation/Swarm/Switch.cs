@@ -129,4 +129,12 @@ internal enum Switch
     /// <summary>Several flows take the lock in the same mode just before the first fault. Many of them outlast the
     /// fault and a grace period, so that activations know different holders of one lease.</summary>
     Crowds,
+
+    /// <summary>So many readers take the lock just before the first fault that it records the next ones in the
+    /// background.</summary>
+    HotReaders,
+
+    /// <summary>The <see cref="DirectCallers"/> take read locks and permits too, beside those of the cluster. It needs
+    /// <see cref="RealScripts"/>, because no other store of a run has leases of several lock services.</summary>
+    SharingServices,
 }

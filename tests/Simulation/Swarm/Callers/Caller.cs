@@ -24,9 +24,10 @@ internal abstract class Caller(World world, CallerKind kind, Node node, string n
     /// <summary>Identifies its lock service: its own process, or null for the cluster.</summary>
     public Node? Service => kind == CallerKind.Direct ? node : null;
 
-    /// <summary>The model of the store has one lease, so lock services cannot share it. Only the cluster serves readers
-    /// and permits.</summary>
-    public bool HasAllModes => kind != CallerKind.Direct;
+    /// <summary>Whether it takes read locks and permits. If the store has only one lease, they are left to the cluster.
+    /// </summary>
+    public bool MayShare => kind != CallerKind.Direct
+        || (world.Settings.Has(Switch.SharingServices) && world.Settings.Store == StoreKind.Redis);
 
     public bool HasHandles => kind != CallerKind.Protocol;
 

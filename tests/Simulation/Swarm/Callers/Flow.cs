@@ -44,9 +44,9 @@ internal sealed class Flow(World world, Random random, FaultWindow window)
 
     private AcquireOptions DrawOptions(Caller caller)
     {
-        var permits = Uses(Switch.Permits, 0.7, Crowd) && caller.HasAllModes;
-        var upgrades = Uses(Switch.Upgrades, 0.4) && caller.HasAllModes;
-        var reads = Uses(Switch.Readers, 0.6, Crowd) && caller.HasAllModes;
+        var permits = Uses(Switch.Permits, 0.7, Crowd) && caller.MayShare;
+        var upgrades = Uses(Switch.Upgrades, 0.4) && caller.Kind != CallerKind.Direct;
+        var reads = Uses(Switch.Readers, 0.6, Crowd) && caller.MayShare;
         var options = new AcquireOptions
         {
             Mode = permits ? LockMode.Semaphore
@@ -130,7 +130,7 @@ internal sealed class Flow(World world, Random random, FaultWindow window)
         {
             await world.DelayAsync(random.Between(5, 20));
             var reader = options with { Mode = LockMode.Shared, Wait = TimeSpan.Zero, MinHold = TimeSpan.Zero };
-            if (world.Callers.Choose(random) is { HasAllModes: true } caller
+            if (world.Callers.Choose(random) is { MayShare: true } caller
                 && await caller.TryAcquireAsync(reader) is { } held)
             {
                 await held.ReleaseAsync();

@@ -23,6 +23,9 @@ internal sealed record Excuse(string Name, string Sentence, string Page = "refer
     public static readonly Excuse UnknownHolders =
         new(nameof(UnknownHolders), "These rules then apply until the stored lease would have expired");
 
+    public static readonly Excuse HotReaders =
+        new(nameof(HotReaders), "the readers keep their lock, but a writer waits until the lease would have expired");
+
     public static readonly Excuse AwaitsRestore =
         new(nameof(AwaitsRestore), "**A held lock can keep further readers, permits and re-entries waiting:**");
 

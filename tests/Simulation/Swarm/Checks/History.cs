@@ -74,6 +74,10 @@ internal sealed class History(World world)
             && (world.Settings.Has(Switch.OwnStore) || faults.Exists(static fault => fault.LosesData));
     }
 
+    /// <summary>Whether a reader is one of at least 100 that have asked within 100 ms.</summary>
+    public bool MakesLockHot(Claim claim) => world.Settings.Has(Switch.HotReaders) && claim.Mode == LockMode.Shared
+        && Claims.Count(other => other.Mode == claim.Mode && (other.AskedAt - claim.AskedAt).Duration() <= Lag) >= 100;
+
     /// <summary>When the last copy of a revoke has run, and its removal has been written.</summary>
     private TimeSpan EndOf(Revoke revoke) => world.Faults.During(revoke.AskedAt, revoke.AnsweredAt + Lag) is []
         ? revoke.AnsweredAt + Lag

@@ -18,6 +18,9 @@ internal sealed class Obstacles(World world, History history)
     /// <summary>How long a client needs for a call in the background.</summary>
     private static readonly TimeSpan BackgroundCall = 2 * History.Lag;
 
+    /// <summary>How long after a burst of readers the journal may omit some.</summary>
+    private static readonly TimeSpan HotFor = TimeSpan.FromMilliseconds(300);
+
     /// <summary>The excuses that end without the expiry of a lease.</summary>
     private static readonly Excuse?[] Brief = [null, Excuse.AbandonedRequest, Excuse.MinHold, Excuse.Cancellation];
 
@@ -104,6 +107,12 @@ internal sealed class Obstacles(World world, History history)
         if (HasQueued(claim) && history.MayHaveUnknownHolders(claim, BusyUntil(claim)))
         {
             yield return For(claim, settledAt + LongestLeaseOf(claim), Excuse.UnknownHolders) with { IsTotal = true };
+        }
+
+        if (history.MakesLockHot(claim) && world.Faults.During(claim.AskedAt, BusyUntil(claim) + HotFor) is not [])
+        {
+            var lastWrite = world.Faults.AfterQuietTime(BusyUntil(claim), History.Lag);
+            yield return For(claim, lastWrite + LongestLeaseOf(claim), Excuse.HotReaders);
         }
     }
 
