@@ -240,7 +240,7 @@ public sealed partial class LockMachine
             WaitForOutsideHolder(granting, effect, refusal.HeldFor);
             if (mayBeClaimed)
             {
-                _loader.LoadAfterRefusalOf(StoreCallPurpose.Remove);
+                _loader.LoadToExplain(StoreCallPurpose.Remove);
             }
         }
     }
@@ -277,7 +277,7 @@ public sealed partial class LockMachine
             waiter.HasLoadedAfterRefusal = true;
         }
 
-        _loader.LoadAfterRefusalOf(StoreCallPurpose.Grant);
+        _loader.LoadToExplain(StoreCallPurpose.Grant);
         ReturnToQueue(granting);
     }
 
@@ -286,7 +286,7 @@ public sealed partial class LockMachine
     private void ReplaceLastLease(Waiter granting, in StoreEffect refused, EndedRequests ended)
     {
         _staleLeases.Clear(refused.Old);
-        _staleLeases.Add(new(ended.LastLease, Now + _limits.MaxTtl, Guarded: false, ended.LastEpoch));
+        _staleLeases.Add(new(ended.LastLease, Now + _limits.MaxTtl, UnlessExtended: false, ended.LastEpoch));
         RetryGranting(granting);
     }
 
@@ -364,7 +364,7 @@ public sealed partial class LockMachine
             Join(next);
         }
 
-        if (_queue.MayHaveNested && AdmitsHolders && _holders.AreSeveral && (!_holders.IsClosed || NextPollAt <= Now))
+        if (_queue.MayHaveNested && AdmitsHolders && _holders.ShareLease && (!_holders.IsClosed || NextPollAt <= Now))
         {
             AdmitNested();
         }
@@ -497,7 +497,7 @@ public sealed partial class LockMachine
     {
         if (_holders.Only is not { Scope.IsNone: false } holder)
         {
-            _queue.MayHaveNested = _holders.AreSeveral && _queue.Count > 0;
+            _queue.MayHaveNested = _holders.ShareLease && _queue.Count > 0;
             return;
         }
 

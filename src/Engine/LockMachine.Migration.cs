@@ -167,7 +167,7 @@ public sealed partial class LockMachine
         }
 
         // An upgrade that has failed or was undone has the id of its reader, which still holds the read lock.
-        var isReader = _holders.AreSeveral && exported.Lease.IsIn(_lease.Id);
+        var isReader = _holders.ShareLease && exported.Lease.IsIn(_lease.Id);
         var requests = migration.Left.Holds.DefaultIfEmpty(exported.Request).Union(migration.ReaderRequests);
         NoteExpiredInMigration(requests, isReader ? default : exported.Lease);
         if (ConsultsStore && migration.MayBeRestoredAs(_lease.Id, fence, Now))

@@ -16,10 +16,10 @@ public sealed partial class LockMachine
                 Store = _store,
                 Ended = Ended,
             };
-            React(_holders.AreSeveral ? comparer.OfShared(Recorder) : comparer.OfExclusive(Scope is not null));
+            React(_holders.ShareLease ? comparer.OfShared(Recorder) : comparer.OfExclusive(Scope is not null));
         }
         else if (refused != StoreCallPurpose.None && Array.Find(leases, IsOfThisService) is { } other
-            && (RecordsHolders || !other.Lease.IsOfGroup) && IsOfAnotherProcess(other))
+            && (RecordsHolders || !other.Lease.IsOfGroup) && IsForeignOrMarkStale(other))
         {
             ReloadLease(other, fence);
         }
@@ -57,7 +57,7 @@ public sealed partial class LockMachine
                 _renewals.RewriteLease();
                 break;
             case Reaction.Load:
-                _loader.LoadAfterRefusalOf(
+                _loader.LoadToExplain(
                     evidence.Kind == EvidenceKind.NotVerified ? StoreCallPurpose.Verify : StoreCallPurpose.Renew);
                 break;
             case Reaction.TakeToken:
@@ -75,7 +75,7 @@ public sealed partial class LockMachine
                 break;
             case Reaction.RemoveOutdated:
                 _staleLeases.Clear(found.Lease);
-                _staleLeases.Add(new(found.Lease, Now + _limits.MaxTtl, Guarded: false));
+                _staleLeases.Add(new(found.Lease, Now + _limits.MaxTtl, UnlessExtended: false));
                 break;
             case Reaction.ReloadHolds:
                 ReloadScope(found, evidence.Fence);
@@ -293,7 +293,7 @@ public sealed partial class LockMachine
         {
             _pause.OnOutsideEnded();
             Adopt(known.WithTokenOfReaders(found), fence, _store.Since);
-            if (known.MayBeLost && known.Deadline > Now && _holders.AreSeveral)
+            if (known.MayBeLost && known.Deadline > Now && _holders.ShareLease)
             {
                 ExpectHoldersOfLostLease(known.Deadline, permits);
             }

@@ -9,9 +9,9 @@ internal static class MemoryTable
 {
     public static bool Allows(Assertion assertion, Situation situation) => (assertion, situation) switch
     {
-        (HolderIsUnchanged or RevokeHasEndedLease, { CanLoad: false } or { State: LeaseState.Private }) => true,
+        (HolderIsUnchanged or RevokeHasEndedLease, { ConsultsStore: false } or { State: LeaseState.Private }) => true,
 
-        (LockIsTaken, { IsUnclaimed: false } and ({ CanLoad: false } or { IsOwned: false })) => true,
+        (LockIsTaken, { IsUnclaimed: false } and ({ ConsultsStore: false } or { IsOwned: false })) => true,
         (LockIsTaken, { IsOwned: true, Kind: Cached or Shared }) => true,
 
         (HolderHasLostItsLock, { IsUnclaimed: false } or { Kind: Shared }) => true,
@@ -19,7 +19,8 @@ internal static class MemoryTable
 
         (ScopeHasNoOtherHold, { Kind: not ScopeWithJournal }) => true,
 
-        (UnknownLeaseIsNotHeld or LateRequestHoldsNothing or UnknownRequestHoldsNothing, { CanLoad: false }) => true,
+        (UnknownLeaseIsNotHeld or LateRequestHoldsNothing, { ConsultsStore: false }) => true,
+        (UnknownRequestHoldsNothing, { ConsultsStore: false }) => true,
         (UnknownRequestHoldsNothing, { Mode: not StoreMode.SiloWithJournals, State: not LeaseState.Unloaded }) => true,
         (UnknownScopeHoldsNothing, { Mode: not StoreMode.SiloWithJournals }) => true,
 

@@ -10,7 +10,7 @@ internal static class ReplyTable
         (evidence.Kind, evidence.ShowsEnd, situation) switch
         {
             // The claim of a shared lease is refused. Without a complete journal, no load could show the new holders.
-            (LaterToken, _, { CanLoad: false }) => Reaction.TakeToken,
+            (LaterToken, _, { ConsultsStore: false }) => Reaction.TakeToken,
             (LaterToken, _, _) => Reaction.RaiseFence,
             (LaterExpiry, _, { IsUnclaimed: true, Kind: LeaseKind.SharedWithJournal }) => Reaction.Load,
             (LaterExpiry, _, _) => Reaction.ExpectUnknownHolders,
@@ -27,7 +27,7 @@ internal static class ReplyTable
             // The lease is gone. After a data loss, or if only this machine serves its holders, the counter proves
             // nothing.
             (OtherLease or NoLease or GoneAtExtension, _,
-                { CanLoad: false } or { MayBeLost: true } or { State: LeaseState.Private }) => Reaction.Lose,
+                { ConsultsStore: false } or { MayBeLost: true } or { State: LeaseState.Private }) => Reaction.Lose,
             (OtherLease or NoLease or GoneAtExtension, true, { IsShared: false }) => Reaction.EndAndRetry,
             (GoneAtExtension, true, { Kind: LeaseKind.SharedWithJournal }) => Reaction.Forget,
             (OtherLease or NoLease or GoneAtExtension, _, _) => Reaction.Lose,

@@ -5,7 +5,7 @@ namespace LockActors.Engine;
 internal readonly record struct Situation(StoreMode Mode, LeaseState State, LeaseKind Kind, bool MayBeLost)
 {
     /// <summary>Whether the machine reads the store whenever it needs to.</summary>
-    public bool CanLoad => Mode is not (StoreMode.InMemory or StoreMode.LoadedByCaller);
+    public bool ConsultsStore => Mode is not (StoreMode.InMemory or StoreMode.LoadedByCaller);
 
     /// <summary>Whether another activation wrote the lease last.</summary>
     public bool IsUnclaimed => State is LeaseState.Recovered or LeaseState.Inherited;

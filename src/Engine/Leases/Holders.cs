@@ -33,10 +33,11 @@ internal struct Holders()
     /// <summary>Whether the store renews an exclusive lease, but admits no further hold.</summary>
     public readonly bool IsClosedExclusive => IsClosed && Only is not null;
 
-    public readonly bool AreSeveral => _byLease is not null;
+    /// <summary>Whether they are readers or holders of permits, even if there is only one.</summary>
+    public readonly bool ShareLease => _byLease is not null;
 
     /// <summary>Whether the lock is a semaphore whose holders are all known.</summary>
-    public readonly bool CountsPermits => AreSeveral && Mode == LockMode.Semaphore && Unknown is null;
+    public readonly bool CountsPermits => ShareLease && Mode == LockMode.Semaphore && Unknown is null;
 
     /// <summary>The permits that a restore must give the lease, including those of unknown holders.</summary>
     public readonly int PermitsInUse =>
@@ -102,7 +103,7 @@ internal struct Holders()
         var request = waiter.Request;
         _spare = null;
         holder.Clear();
-        holder.Lease = AreSeveral ? waiter.IdIn(lease.Id) : lease.Id;
+        holder.Lease = ShareLease ? waiter.IdIn(lease.Id) : lease.Id;
         holder.Token = token;
         holder.Name = request.Holder;
         holder.Scope = request.ReentrancyScope;

@@ -30,11 +30,11 @@ internal struct StaleLeases
     {
         var epoch = hasHolds ? lease.Epoch : Epoch.None;
         var entry = isOursToRemove
-            ? new Entry(lease.Id, lease.LatestExpiry, Guarded: false, epoch)
+            ? new Entry(lease.Id, lease.LatestExpiry, UnlessExtended: false, epoch)
             {
                 UnsharedEpoch = lease.UnsharedEpoch == Epoch.None ? epoch : lease.UnsharedEpoch,
             }
-            : new(lease.Id, lease.Deadline, Guarded: true, lease.Epoch);
+            : new(lease.Id, lease.Deadline, UnlessExtended: true, lease.Epoch);
         Add(entry with { KnownHolds = knownHolds, MustFollowRestore = mustFollowRestore });
         AddFormerId(lease, isOursToRemove, mustFollowRestore);
     }
@@ -44,15 +44,15 @@ internal struct StaleLeases
     public void AddRevoked(in Lease lease)
     {
         var unshared = lease.Epoch.Exists ? Epoch.Unmatched : Epoch.None;
-        Add(new(lease.Id, lease.LatestExpiry, Guarded: false) { UnsharedEpoch = unshared });
+        Add(new(lease.Id, lease.LatestExpiry, UnlessExtended: false) { UnsharedEpoch = unshared });
         AddFormerId(lease, isOursToRemove: true, mustFollowRestore: false);
     }
 
-    /// <summary>Records that a released lease may have been extended by a call in flight. A guarded entry keeps its
-    /// time, which is used to detect an extension by another activation.</summary>
+    /// <summary>Records that a released lease may have been extended by a call in flight. An entry with
+    /// <see cref="Entry.UnlessExtended"/> keeps its time, which shows an extension by another activation.</summary>
     public readonly void Extend(LeaseId lease, TimeSpan until)
     {
-        if (_entries?.FindIndex(entry => entry.Lease == lease && !entry.Guarded) is >= 0 and var at)
+        if (_entries?.FindIndex(entry => entry.Lease == lease && !entry.UnlessExtended) is >= 0 and var at)
         {
             _entries[at] = _entries[at] with { Until = Later(_entries[at].Until, until) };
         }
@@ -113,7 +113,7 @@ internal struct StaleLeases
     {
         for (var i = Count - 1; i >= 0; i--)
         {
-            if (_entries![i].Until <= now && (_entries[i].Guarded || !mayBeExtended))
+            if (_entries![i].Until <= now && (_entries[i].UnlessExtended || !mayBeExtended))
             {
                 _entries.RemoveAt(i);
             }
@@ -126,28 +126,28 @@ internal struct StaleLeases
         if (lease.IsShortening && isOursToRemove)
         {
             // Both ids are this process's own, and a failed extension may have prolonged either.
-            Add(new(lease.Former, lease.LatestExpiry, Guarded: false));
+            Add(new(lease.Former, lease.LatestExpiry, UnlessExtended: false));
         }
         else if (!lease.Former.IsNone)
         {
             var formerEpoch = lease.Former.IsOfGroup ? Epoch.None : Epoch.OfUpgrade;
-            var former = new Entry(lease.Former, lease.Deadline, Guarded: true, formerEpoch);
+            var former = new Entry(lease.Former, lease.Deadline, UnlessExtended: true, formerEpoch);
             Add(former with { MustFollowRestore = mustFollowRestore });
         }
     }
 
     /// <param name="Until">When the lease has certainly expired in the store, unless another activation extended
     /// it.</param>
-    /// <param name="Guarded">Whether its holder may have extended it elsewhere. It may then be replaced only if it was
-    /// not extended.</param>
+    /// <param name="UnlessExtended">Whether it may be removed or replaced only if nobody has extended it, because its
+    /// holder may have renewed at another activation.</param>
     /// <param name="Epoch">See <see cref="StoreEffect.OldEpoch"/>.</param>
-    public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool Guarded, Epoch Epoch = default)
+    public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool UnlessExtended, Epoch Epoch = default)
     {
         /// <summary>The lease that may have been written for a request, but was not granted.</summary>
         public static Entry Of(Waiter waiter, TimeSpan now) => new(
             waiter.Lease,
             Drift.GrantorDeadline(now, waiter.Request.Ttl),
-            Guarded: false,
+            UnlessExtended: false,
             Epoch.Of(waiter.Lease, waiter.Block))
         {
             IsUngranted = true,
@@ -155,13 +155,16 @@ internal struct StaleLeases
 
         /// <summary>The lease without holders that a late extension may write.</summary>
         public static Entry RestoredBy(in StoreEffect extension, TimeSpan now) =>
-            new(extension.Lease, Drift.GrantorDeadline(now, extension.Ttl), Guarded: false) { IsUngranted = true };
+            new(extension.Lease, Drift.GrantorDeadline(now, extension.Ttl), UnlessExtended: false)
+            {
+                IsUngranted = true,
+            };
 
         /// <summary>Whether only a failed write can have stored the lease, as opposed to one that has just ended.
         /// </summary>
         public bool IsUngranted { get; private init; }
 
-        public TimeSpan LeftAtMost(TimeSpan now) => Guarded ? Until - now : Never;
+        public TimeSpan LeftAtMost(TimeSpan now) => UnlessExtended ? Until - now : Never;
 
         /// <summary>See <see cref="StoreEffect.UnsharedEpoch"/>.</summary>
         public Epoch UnsharedEpoch { get; init; }

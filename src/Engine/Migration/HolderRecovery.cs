@@ -25,7 +25,7 @@ internal static class HolderRecovery
         foreach (var record in records.Where(record => record.Until + clockOffset > now))
         {
             var reason = outcomes?.ReasonOf(record.Lease) ?? default;
-            var isGrantedAgain = reason == EndReason.Revoked && outcomes!.Precede(found);
+            var isGrantedAgain = reason == EndReason.Revoked && outcomes!.AllEndedBefore(found);
             if (!isGrantedAgain && (endedHere.Contains(record.Lease) || reason.IsFinal()))
             {
                 recorder.OnEnded(record.Lease, EndReason.Released);

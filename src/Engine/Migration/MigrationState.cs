@@ -15,7 +15,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         Holds = holders.Only is { MayHaveMoreRequests: false } only ? only.Requests : [],
         DoneHolds = holders.Only?.DoneRequests,
         ConfirmWithin = holders.Only is { Grant.IsProvisional: true } silent ? silent.Deadline - now : null,
-        Readers = holders.AreSeveral ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
+        Readers = holders.ShareLease ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
         OtherReadersFor = holders.Unknown?.Deadline - now ?? default,
         Keeper = cacheOwner,
         HeldFor = now - lease.GrantedAt,

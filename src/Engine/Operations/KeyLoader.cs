@@ -47,8 +47,8 @@ internal struct KeyLoader(bool mayWriteFirst)
     public void RequireLoadBeforeWrite() => MayWriteFirst = false;
 
     /// <summary>Requests a load to learn why the store has refused a call, such as that another activation has claimed
-    /// the lease.</summary>
-    public void LoadAfterRefusalOf(StoreCallPurpose refused)
+    /// the lease, or what has become of a grant whose outcome is unknown.</summary>
+    public void LoadToExplain(StoreCallPurpose refused)
     {
         Refused = refused;
         Requests.Add(new());

@@ -97,6 +97,7 @@ internal sealed class LeaseComparer(Lease lease, RestoredLease[] stored, Fencing
             return obstacle;
         }
 
+        // An exclusive lease with the id of a reader is that reader's upgrade.
         if (Find(each => each.IsIn(lease.Id)) is { } upgraded && (FollowsExtension || upgraded.Lease != lease.Former))
         {
             return Found(EvidenceKind.Successor, upgraded);

@@ -11,7 +11,7 @@ internal struct LeaseUpgrader()
 
     /// <summary>The reader that requested the upgrade, if it is the only reader.</summary>
     public static Holder? SoleReader(in WaiterQueue queue, in Holders holders, in Lease lease) =>
-        queue.First is { IsUpgrade: true } first && holders is { AreSeveral: true, Count: 1 } && lease.Former.IsNone
+        queue.First is { IsUpgrade: true } first && holders is { ShareLease: true, Count: 1 } && lease.Former.IsNone
             ? holders.Find(first.Request.Raises)
             : null;
 

@@ -3,8 +3,8 @@ namespace LockActors.Engine;
 /// <summary>Schedules the checks that the lease store still has a lease which keeps a request waiting.</summary>
 internal struct LeaseVerifier()
 {
-    /// <summary>How long a waiter waits before a lease that was granted here is verified. Each further check comes
-    /// after twice the wait, so that long holds cost the store little.</summary>
+    /// <summary>How long a waiter waits before a lease that was granted here is verified. Further checks follow
+    /// after 1, 2, 4 s and so on of waiting, so that long holds cost the store little.</summary>
     private static readonly TimeSpan FirstVerification = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The longest time between two answers of the store to the checks of another process's lease.</summary>

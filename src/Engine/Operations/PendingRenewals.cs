@@ -76,7 +76,8 @@ internal struct PendingRenewals
         return false;
     }
 
-    /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it.</summary>
+    /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it. The entry has no
+    /// holder, so it causes an extension and answers nobody.</summary>
     public void RewriteLease() => _calls.Add(default);
 
     public readonly bool Has(LeaseId holder)
@@ -169,7 +170,7 @@ internal struct PendingRenewals
     /// admits no new holder. The activation that recorded them may have been refused too.</summary>
     public void FailGrantsOfRecovered(Holders holders, Decision decision)
     {
-        var grants = _calls.Take(call => (!call.Request.IsNone || call.Confirmation is { IsClaim: false })
+        var grants = _calls.Take(call => (!call.Request.IsNone || call.Confirmation is { IsHandBack: false })
             && holders.Find(call.Holder) is { IsGrantedHere: false });
         foreach (var asked in grants)
         {

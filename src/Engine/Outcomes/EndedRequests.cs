@@ -45,8 +45,8 @@ internal sealed class EndedRequests
     /// <summary>The entry that removes <see cref="LastGivenUp"/> if the store has brought it back.</summary>
     /// <returns>The default value if there is no such lease, or it would have expired.</returns>
     public StaleLeases.Entry ReturnedLease(TimeSpan maxTtl, TimeSpan now) =>
-        LastLeaseUntil == Never ? new(LastGivenUp, now + maxTtl, Guarded: false)
-        : LastLeaseUntil > now ? new(LastGivenUp, LastLeaseUntil, Guarded: true)
+        LastLeaseUntil == Never ? new(LastGivenUp, now + maxTtl, UnlessExtended: false)
+        : LastLeaseUntil > now ? new(LastGivenUp, LastLeaseUntil, UnlessExtended: true)
         : default;
 
     /// <summary>Whether <see cref="LastLease"/> may have caused the refusal of a write. It cannot if the write was to
@@ -57,9 +57,9 @@ internal sealed class EndedRequests
     /// <summary>Records the first token of a lease that has ended, or an upper bound for it.</summary>
     public void NoteToken(FencingToken token) => _highestToken = token > _highestToken ? token : _highestToken;
 
-    /// <summary>Whether a stored lease was written after all that have ended here. It may still have the id of one,
-    /// if its writer has repeated a failed write under the same id.</summary>
-    public bool Precede(RestoredLease found) => found.Token > _highestToken;
+    /// <summary>Whether all leases that have ended here are older than a stored one. That may still have the id of
+    /// one, if its writer has repeated a failed write under the same id.</summary>
+    public bool AllEndedBefore(RestoredLease found) => found.Token > _highestToken;
 
     /// <summary>Records the end of all holds of a holder.</summary>
     public void Add(Holder holder, EndReason reason, TimeSpan now)

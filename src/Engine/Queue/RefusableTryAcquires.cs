@@ -7,6 +7,9 @@ namespace LockActors.Engine;
 /// <param name="Asked">The request that the store was asked for; null if the call concerns every request.</param>
 internal readonly record struct RefusableTryAcquires(long LastNumber, LockRequest? Asked)
 {
+    /// <summary>For a call whose reply refuses no try-acquire, such as a claim. A verification then follows.</summary>
+    public static RefusableTryAcquires None => default;
+
     public bool Covers(Waiter waiter) => waiter.Number <= LastNumber
         && (Asked is null || (waiter.Request.Mode == Asked.Mode && waiter.Request.Permits >= Asked.Permits
             && waiter.Request.Limit <= Asked.Limit));

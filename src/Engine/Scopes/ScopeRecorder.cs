@@ -238,7 +238,7 @@ internal sealed class ScopeRecorder(LeaseId lease)
     /// <summary>Whether the holds of the stored lease have all ended, here or according to its journal.</summary>
     public bool HaveAllEnded(RestoredLease found, EndedRequests? outcomes) => ScopeJournal.HoldsOf(found) is { } holds
         ? holds.All(hold => hold.Value == HoldState.Ended || HasEndedHere(hold.Key, outcomes))
-        : outcomes?.Precede(found) != true
+        : outcomes?.AllEndedBefore(found) != true
             && (outcomes?.LastGivenUp == lease || (ReleasedIn.Exists && MissesNoHold(ReleasedIn, Epoch.Of(found))));
 
     private void RequireWrite(bool hasChanged = true) => _sync |= hasChanged ? JournalSync.Changed : JournalSync.Stored;

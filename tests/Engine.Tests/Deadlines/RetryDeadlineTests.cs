@@ -17,7 +17,7 @@ public sealed class RetryDeadlineTests
             var failedAt = TimeSpan.FromHours(round);
             var until = failedAt + TimeSpan.FromSeconds(30);
             var stale = default(StaleLeases);
-            writes.Watch(new(Some.Lease(round), until, Guarded: false), held: default, failedAt);
+            writes.Watch(new(Some.Lease(round), until, UnlessExtended: false), held: default, failedAt);
 
             foreach (var (due, longer) in new[] { (1, 2), (3, 4), (7, 8) })
             {

@@ -210,7 +210,7 @@ public sealed class VerificationTests : GrainAndStandby
     public void FirstLoad_WithALeaseToRemove_IsNeededWithoutAWaiter()
     {
         var stale = default(StaleLeases);
-        stale.Add(new(Some.Lease(1), Key.Now, Guarded: false));
+        stale.Add(new(Some.Lease(1), Key.Now, UnlessExtended: false));
 
         Assert.True(new KeyLoader(mayWriteFirst: true).NeedsFirstLoad(default, stale, Key.Now));
     }
