@@ -216,6 +216,12 @@ internal sealed class Holder
         }
     }
 
+    public void LimitValidityTo(TimeSpan end)
+    {
+        CountedFrom = Earlier(CountedFrom, end);
+        ValidFor = Earlier(ValidFor, end - CountedFrom);
+    }
+
     /// <summary>Records the TTL of a call that is being answered. A confirmation has none of its own.</summary>
     /// <returns>The longest TTL that a caller has asked this activation for. Without one, it is that of the
     /// confirmation, which is the time that the lease had left.</returns>

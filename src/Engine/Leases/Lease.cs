@@ -33,6 +33,10 @@ internal struct Lease
     /// <summary>A time before the store was called, from which the TTL counts.</summary>
     public TimeSpan CountedFrom;
 
+    /// <summary>Until when this machine's last write keeps the lease. A load may show more time than other processes
+    /// allow it, if the store counts a TTL from when each process first sees the lease.</summary>
+    public TimeSpan WrittenUntil;
+
     /// <summary>When the lease has certainly expired in the store.</summary>
     public TimeSpan Deadline;
 
@@ -78,6 +82,7 @@ internal struct Lease
         Ttl = placed.Ttl;
         GrantedAt = now;
         CountedFrom = askedAt;
+        WrittenUntil = askedAt + placed.Ttl;
         Deadline = Drift.GrantorDeadline(now, placed.Ttl);
     }
 
@@ -319,6 +324,7 @@ internal struct Lease
         {
             Knowledge = found.Knowledge.IsClosed ? known.After(LeaseEvent.MayHaveEnded) : known,
             GrantedAt = GrantedAt,
+            WrittenUntil = WrittenUntil,
             Deadline = Later(Deadline, found.Deadline),
             MayLastUntil = MayLastUntil,
             FoundUntil = Later(FoundUntil, found.FoundUntil),
@@ -363,6 +369,7 @@ internal struct Lease
         UncertainFence = null;
         Ttl = effect.Ttl;
         CountedFrom = askedAt;
+        WrittenUntil = askedAt + effect.Ttl;
         Epoch = Epoch.After(effect);
         Fence = Math.Max(Math.Max(Fence, fence.Value), effect.LastToken.Value);
         StoredFence = Math.Max(Math.Max(StoredFence, fence.Value), effect.LastToken.Value);
