@@ -224,6 +224,11 @@ public sealed partial class LockActor : IDeadlineOwner
             _watch.Update(this, _machine, _table.Store);
         }
 
+        if (_table.ExpiredLeases is { } expired && _machine is { HasCallers: false, IsChanging: false })
+        {
+            expired.ClearIfExpired(Key);
+        }
+
         if (decision.Deadline < _wakeAt)
         {
             _wakeAt = decision.Deadline;

@@ -50,6 +50,7 @@ internal sealed class ActorTable : IDisposable
         store.MayHaveForgotten += _restorer.Start;
         _refresher = new LeaseRefresher(Index, time);
         Recalls = store.Find<ILeaseRecallChannel>();
+        ExpiredLeases = store.Find<IKeepsExpiredLeases>();
         _hasQuorum = store.Find<IHasQuorum>() is not null;
         Recalls?.Wanted += OnWanted;
         StoreReader = store.Find<IListableLeaseStore>() is { } shared ? new StoreReader(shared.Listing, time) : null;
@@ -69,6 +70,9 @@ internal sealed class ActorTable : IDisposable
     public ILeaseStore Store { get; }
 
     public ILeaseRecallChannel? Recalls { get; }
+
+    /// <summary>Null if leases expire in the store.</summary>
+    public IKeepsExpiredLeases? ExpiredLeases { get; }
 
     /// <inheritdoc cref="IHasStoreReader.StoreReader"/>
     public IStoreReader? StoreReader { get; }

@@ -14,7 +14,7 @@ namespace LockActors.Grains;
 /// version, so a silo that replaces a lease knows that it was not renewed. The DynamoDB lock client takes over leases
 /// in the same way. Rows are never deleted here: a recreated row may reuse an old version, which a paused silo could
 /// still overwrite.</remarks>
-internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, IMayLoseData
+internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, IMayLoseData, IKeepsExpiredLeases
 {
     /// <summary>How often a change is attempted if other silos keep writing first.</summary>
     private const int Attempts = 4;
@@ -79,6 +79,15 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
 
     /// <summary>Sends no notifications. Only lock services use these rows.</summary>
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
+
+    /// <summary>A row can outlast the lease in memory by the duration of its last write.</summary>
+    public void ClearIfExpired(LockKey key)
+    {
+        if (_seen.TakeExpiring(key, within: _options.CallTimeout) is { } seen)
+        {
+            BackgroundWork.Run(() => ClearAsync(key, seen), static _ => { });
+        }
+    }
 
     public string Kind => "storage";
 
@@ -150,7 +159,8 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
                 var (outcome, written) = await _calls.WriteAsync(key, verb, row, seen).ConfigureAwait(false);
                 if (outcome == StoreOutcome.Done)
                 {
-                    _seen.Note(key, written!);
+                    var promisedBefore = effect.Verb == StoreVerb.Extend ? seen.PromisedUntil : now;
+                    _seen.Note(key, written! with { PromisedUntil = TimeMath.Later(promisedBefore, now + effect.Ttl) });
                     return StoreReply.Done;
                 }
 
@@ -166,6 +176,17 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         }
 
         return StoreReply.Unanswered("other silos keep changing the lock's row");
+    }
+
+    /// <summary>Removes a lease once it has expired. The write fails if its row has changed, as by a renewal.</summary>
+    private async Task ClearAsync(LockKey key, CachedRow seen)
+    {
+        while (seen.HeldFor(_time.Monotonic()) is { Ticks: > 0 } left)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(Milliseconds(left)), _time).ConfigureAwait(false);
+        }
+
+        await _calls.WriteAsync(key, "release", new() { Fence = seen.Row.Fence }, seen).ConfigureAwait(false);
     }
 
     private async ValueTask<StoreReply> VerifyAsync(LockKey key, StoreEffect effect)
@@ -259,9 +280,8 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
             return new StoreRefusal(StoreRefusalKind.FenceTooLow, Fence: seen.Fence);
         }
 
-        // An extension that arrives late must not shorten a later one. The version of a shared lease's journal rules
-        // that out, and its time left would never fall on a busy lock, since it counts from the end of the last write.
-        var left = effect is { Journal: not null, Lease.IsOfGroup: true } ? TimeSpan.Zero : seen.TtlLeft(now);
+        // An extension never shortens a lease. After a slow load, its sender underestimates the time that is left.
+        var left = seen.PromisedUntil - now;
         row = seen.Row.Copy();
         row.Lease = effect.Lease.ToBits();
         row.Token = isTakenOver ? effect.Token.Value : row.Token;
@@ -303,7 +323,6 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
         // A write that timed out may still arrive with this lease. Rewriting the row changes its version, so that write
         // will fail.
         var refusal = Missing(seen, now);
-        row = seen.Row;
         return refusal.Kind == StoreRefusalKind.Absent ? null : refusal;
     }
 

@@ -29,6 +29,15 @@ internal sealed class RowCache(TimeProvider time)
         }
     }
 
+    /// <summary>Gets the cached row if its lease expires within some time, and marks it as in doubt. It is returned only
+    /// once, until the row has been read again.</summary>
+    public CachedRow? TakeExpiring(LockKey key, TimeSpan within) =>
+        _rows.TryGetValue(key, out var entry) && entry is { IsTaken: false, Seen.Lease.IsNone: false }
+        && entry.Seen.IsOf(key) && entry.Seen.HeldFor(time.Monotonic()) <= within
+        && _rows.TryUpdate(key, entry with { InDoubt = true, IsTaken = true }, entry)
+            ? entry.Seen
+            : null;
+
     /// <summary>Announces a write that renews nothing, so that its TTL counts from before the write.</summary>
     /// <param name="unrenewed">The row and that time, or null before any other write.</param>
     public void Expect(LockKey key, CachedRow? unrenewed)
@@ -48,12 +57,12 @@ internal sealed class RowCache(TimeProvider time)
             && known.Seen.Row.Lease == seen.Row.Lease;
         if (isKnown)
         {
-            seen = seen with { SeenAt = known.Seen.SeenAt };
+            seen = seen with { SeenAt = known.Seen.SeenAt, PromisedUntil = known.Seen.PromisedUntil };
         }
         else if (known.Expected is { } expected
             && (expected.Row.Journal, expected.Row.TtlMs) == (seen.Row.Journal, seen.Row.TtlMs))
         {
-            seen = seen with { SeenAt = expected.SeenAt };
+            seen = seen with { SeenAt = expected.SeenAt, PromisedUntil = expected.PromisedUntil };
         }
 
         _rows[key] = new Entry(seen, now, InDoubt: false) { Expected = isKnown ? known.Expected : null };
@@ -81,5 +90,8 @@ internal sealed class RowCache(TimeProvider time)
     private readonly record struct Entry(CachedRow Seen, TimeSpan NotedAt, bool InDoubt)
     {
         public CachedRow? Expected { get; init; }
+
+        /// <summary>Whether <see cref="TakeExpiring"/> has returned the row.</summary>
+        public bool IsTaken { get; init; }
     }
 }

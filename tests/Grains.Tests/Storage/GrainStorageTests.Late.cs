@@ -26,6 +26,19 @@ public sealed partial class GrainStorageTests
         Assert.Equal(StoreOutcome.Done, (await ExtendAsync(second, lease)).Outcome);
     }
 
+    /// <summary>The removal writes the row even so. An unchanged copy would count as a renewal.</summary>
+    [Fact]
+    public async Task Remove_OfAnotherLeaseThanTheExpiredOne_DoesNotBringThatBack()
+    {
+        var silo = Silo();
+        await PlacedAsync(silo, LeaseId.New());
+        _clock.Advance(2 * Ttl);
+
+        await silo.RemoveAsync(Key, Effect(StoreVerb.Remove, LeaseId.New()));
+
+        Assert.Null((await silo.LoadAsync(Key)).Lease);
+    }
+
     [Fact]
     public async Task Remove_OfAPlacingThatWasGivenUp_KeepsItFromLandingLate()
     {
