@@ -137,4 +137,8 @@ internal enum Switch
     /// <summary>The <see cref="DirectCallers"/> take read locks and permits too, beside those of the cluster. It needs
     /// <see cref="RealScripts"/>, because no other store of a run has leases of several lock services.</summary>
     SharingServices,
+
+    /// <summary>The store is the product's own for a grain storage, such as PostgreSQL. Only silos can use it. It takes
+    /// precedence over every store but <see cref="OwnStore"/>.</summary>
+    GrainStorage,
 }

@@ -63,7 +63,7 @@ internal sealed class Callers(World world) : IDisposable
         CallerKind.Grain => world.Settings.Has(Switch.GrainCallers),
         CallerKind.Http => world.Settings.Has(Switch.HttpCallers),
         CallerKind.Protocol => world.Settings.Has(Switch.ProtocolCallers),
-        CallerKind.Direct => world.Settings.Has(Switch.DirectCallers),
+        CallerKind.Direct => world.Settings.Has(Switch.DirectCallers) && world.Settings.Store != StoreKind.GrainStorage,
         _ => true,
     };
 

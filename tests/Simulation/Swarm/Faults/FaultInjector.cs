@@ -83,7 +83,8 @@ internal sealed class FaultInjector(World world)
     private bool StrikesOnce(Switch kind) => kind switch
     {
         Switch.MasterCuts or Switch.MasterRestarts => world.Settings.Store == StoreKind.Redlock,
-        Switch.DataLoss or Switch.Failovers => world.Settings.Store != StoreKind.Redlock,
+        Switch.DataLoss or Switch.Failovers =>
+            world.Settings.Store is not (StoreKind.Redlock or StoreKind.GrainStorage),
         _ => kind is >= Switch.SiloPauses and < Switch.LateMessages,
     };
 

@@ -25,6 +25,7 @@ internal abstract class Store
     {
         StoreKind.Redis => new ScriptedStore(world, masters: 1),
         StoreKind.Redlock => new ScriptedStore(world, masters: 3),
+        StoreKind.GrainStorage => new RowStore(world),
         _ => new ModelStore(world),
     };
 
@@ -38,4 +39,7 @@ internal abstract class Store
     /// <summary>Takes the key as a third-party client does.</summary>
     /// <returns>False if it is held.</returns>
     public abstract bool TakeFromOutside(TimeSpan ttl);
+
+    protected static bool IsUpgrade(RestoredLease? before, RestoredLease? after) =>
+        before is { Lease.IsOfGroup: true } && after?.Lease.IsIn(before.Lease) == true;
 }

@@ -14,4 +14,7 @@ internal enum StoreKind
 
     /// <inheritdoc cref="Switch.Redlock"/>
     Redlock,
+
+    /// <inheritdoc cref="Switch.GrainStorage"/>
+    GrainStorage,
 }

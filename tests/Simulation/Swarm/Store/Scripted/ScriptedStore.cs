@@ -87,7 +87,7 @@ internal sealed class ScriptedStore : Store
 
     private void NoteUpgrade(RestoredLease? before, RestoredLease? after)
     {
-        if (before is { Lease.IsOfGroup: true } && after?.Lease.IsIn(before.Lease) == true)
+        if (IsUpgrade(before, after))
         {
             Upgrades.Add(_world.Simulator.Now);
         }
