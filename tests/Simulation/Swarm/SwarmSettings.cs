@@ -58,6 +58,7 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo or Switch.Crowds => 0.15,
         Switch.RealScripts or Switch.Redlock or Switch.GrainStorage => 0.1,
         Switch.HotReaders => 0.05,
+        Switch.MixedLimits => 0.35,
         Switch.SharingServices => 0.7,
         Switch.MasterCuts or Switch.MasterRestarts => 2.4 * faults,
         Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 0.5,

@@ -141,4 +141,7 @@ internal enum Switch
     /// <summary>The store is the product's own for a grain storage, such as PostgreSQL. Only silos can use it. It takes
     /// precedence over every store but <see cref="OwnStore"/>.</summary>
     GrainStorage,
+
+    /// <summary>Each holder of permits has a limit of its own.</summary>
+    MixedLimits,
 }

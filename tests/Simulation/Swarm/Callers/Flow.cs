@@ -60,6 +60,11 @@ internal sealed class Flow(World world, Random random, FaultWindow window)
             DetectDeadlocks = false,
         };
         var hasScope = (Uses(Switch.NestedScopes, 0.7) | Uses(Switch.SharedScopes, 0.7)) && !permits && !upgrades;
+        if (permits && world.Settings.Has(Switch.MixedLimits))
+        {
+            options = options with { Limit = random.Next(Limit - 1, Limit + 2), AllowMixedLimits = true };
+        }
+
         return options with
         {
             ReentrancyScope = hasScope ? ReentrancyScope.New() : default,

@@ -82,6 +82,7 @@ internal sealed class ProtocolCaller(ClientProcess process, ILockGrain grain)
             Holder = $"{this}",
             Mode = claim.Mode,
             Limit = claim.Options.Limit,
+            AllowMixedLimits = claim.Options.AllowMixedLimits == true,
             Permits = claim.Options.Permits,
             Scope = claim.Options.ReentrancyScope.ToBits(),
             Ttl = claim.Options.Ttl,

@@ -77,17 +77,24 @@ internal sealed class Claim(Caller caller, AcquireOptions options, TimeSpan aske
         or (LockMode.Upgradeable, LockMode.Shared)
         or (LockMode.Semaphore, LockMode.Semaphore));
 
-    /// <summary>Whether it can hold the lock together with all of some other claims.</summary>
-    public bool FitsBeside(IEnumerable<Claim> claims)
-    {
-        var others = claims.Where(other => !HasHolderOf(other))
-            .DistinctBy(static other => (other.Origin, other.Mode)).ToList();
-        var permits = options.Permits + others.Sum(static each => each.Options.Permits);
-        return !others.Exists(ConflictsWith) && (Mode != LockMode.Semaphore || permits <= options.Limit);
-    }
+    /// <summary>Whether it can be granted the lock beside all of some other claims.</summary>
+    public bool FitsBeside(IEnumerable<Claim> claims) => FitsBeside(claims, options.Limit);
+
+    /// <summary>Whether it can hold the lock together with some holders. Any of them may have been granted last, so
+    /// the highest of their limits counts.</summary>
+    public bool MayHoldWith(List<Claim> holders) =>
+        FitsBeside(holders, holders.Append(this).Max(static each => each.Options.Limit));
 
     public override string ToString() =>
         $"{caller} ({(Reader is not null ? "upgrade" : Saved is not null ? $"resumed {Mode}" : Mode)}"
         + $"{(options.ReentrancyScope.IsNone ? "" : " in a scope")}, asked at {askedAt.TotalSeconds:0.000}"
         + $"{(WasGranted ? $", token {Token}" : $", wait {options.Wait.TotalSeconds:0.0} s")})";
+
+    private bool FitsBeside(IEnumerable<Claim> claims, int limit)
+    {
+        var others = claims.Where(other => !HasHolderOf(other))
+            .DistinctBy(static other => (other.Origin, other.Mode)).ToList();
+        var permits = options.Permits + others.Sum(static each => each.Options.Permits);
+        return !others.Exists(ConflictsWith) && (Mode != LockMode.Semaphore || permits <= limit);
+    }
 }

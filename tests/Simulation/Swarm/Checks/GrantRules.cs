@@ -107,13 +107,13 @@ internal sealed class GrantRules(World world, History history)
             Report(Rule.Exclusion, grant, grant, $"{grant} was granted beside a third-party client");
         }
 
-        if (grant.FitsBeside(others))
+        if (grant.MayHoldWith(others))
         {
             return;
         }
 
         var entitled = others.FindAll(other => ExcuseOf(grant, other) is null);
-        var rival = grant.FitsBeside(entitled)
+        var rival = grant.MayHoldWith(entitled)
             ? others.Except(entitled).First()
             : entitled.Find(grant.ConflictsWith) ?? entitled[0];
         var rule = (grant.Mode, rival.Mode) switch
