@@ -385,7 +385,8 @@ internal sealed class RedisLeaseStore
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply> RenewAsync(LockKey key, StoreEffect effect)
     {
-        var renewal = Extension(key, effect, effect.MustExist ? MissingLeasePolicy.Refuse : MissingLeasePolicy.PutBack);
+        var ifMissing = PolicyOfRenewal(effect);
+        var renewal = Extension(key, effect, ifMissing);
         if (effect.MustExist || Grace?.IsInGracePeriod(renewal.Keys[0]) != true)
         {
             // A renewal may reach a new master before this process has detected the failover.
@@ -397,6 +398,12 @@ internal sealed class RedisLeaseStore
                 // A flush closes no connection. A server that evicts restores leases only in a grace period, and a silo
                 // must know of the loss before it admits a holder to a restored lease.
                 await Grace.ProbeAsync(renewal.Keys[0], Timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            if (IsHeldByOther(reply) && PolicyOfRenewal(effect) != ifMissing)
+            {
+                // That probe has found a data loss.
+                return await RenewAsync(key, effect).ConfigureAwait(false);
             }
 
             if (hasMetGracePeriod || (effect.IsJoinable && Grace?.IsInGracePeriod(renewal.Keys[0]) == true))
@@ -434,6 +441,16 @@ internal sealed class RedisLeaseStore
             : reclaimed;
         return stored.InGracePeriod(effect);
     }
+
+    /// <summary>Chooses what a renewal does if its lease is missing. Another activation may have removed the shared
+    /// lease of a silo, so that rejoins the leases of other services only after a data loss.</summary>
+    private MissingLeasePolicy PolicyOfRenewal(in StoreEffect effect) => effect switch
+    {
+        { MustExist: true } => MissingLeasePolicy.Refuse,
+        { Journal: not null, Lease.IsOfGroup: true } when WaitQueue is not null
+            && Grace is not { Monitor.MayHaveEndedLeases: true } => MissingLeasePolicy.PutBackAlone,
+        _ => MissingLeasePolicy.PutBack,
+    };
 
     /// <summary>Whether the connection has changed during an extension that serves a grant. Its script may be unable
     /// to read the marker, and a promoted replica may lack the write with which another activation ended the lease.

@@ -38,6 +38,7 @@ internal static partial class LuaMacros
         ["REFUSE"] = Quoted((int)MissingLeasePolicy.Refuse),
         ["REPORT"] = Quoted((int)MissingLeasePolicy.Report),
         ["PUT_BACK"] = Quoted((int)MissingLeasePolicy.PutBack),
+        ["PUT_BACK_ALONE"] = Quoted((int)MissingLeasePolicy.PutBackAlone),
         ["ANY"] = Quoted(VerbArguments.Any),
         ["ANY_EPOCH"] = Quoted(VerbArguments.AnyEpoch),
         ["NO_WAIT"] = Quoted(VerbArguments.NoWait),

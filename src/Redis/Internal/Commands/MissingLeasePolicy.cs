@@ -18,4 +18,8 @@ internal enum MissingLeasePolicy
     /// <summary>Writes nothing, and replies <see cref="MasterResultCode.Missing"/> where <see cref="Place"/> would
     /// write the lease.</summary>
     Report = 3,
+
+    /// <summary>Like <see cref="PutBack"/>, but restores a shared lease only if no other lock service has one. Their
+    /// leases keep the fencing counter, whether this one was lost or removed.</summary>
+    PutBackAlone = 4,
 }

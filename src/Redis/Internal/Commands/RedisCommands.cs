@@ -224,7 +224,9 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
             // A write that depends on its epoch brings a master that lags behind to the same one as the rest.
             [Arg.More] = effect.OldEpoch == 0 ? effect.MoreTokens : 0,
             [Arg.Longest] = effect.Longest > TimeSpan.Zero ? Milliseconds(effect.Longest) : long.MaxValue,
-            [Arg.Old] = ifMissing == MissingLeasePolicy.PutBack ? ValueOf(effect.LastEnded) : RedisValue.EmptyString,
+            [Arg.Old] = ifMissing is MissingLeasePolicy.PutBack or MissingLeasePolicy.PutBackAlone
+                ? ValueOf(effect.LastEnded)
+                : RedisValue.EmptyString,
             [Arg.IsReclaim] = isReclaim ? 1 : 0,
             [Arg.IsGranted] = isReclaim && effect.IsGrantedExclusive ? 1 : 0,
             [Arg.Former] = ValueOf(effect.Old),

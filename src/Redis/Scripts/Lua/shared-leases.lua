@@ -285,6 +285,8 @@ function shared_verbs()
     local limit, asks_mixed = read_limit(limit)
     in_use, holders_limit = tonumber(in_use), tonumber(holders_limit)
     local permits = first_quota(quotas)
+    local rejoins = if_missing ~= REFUSE and if_missing ~= PUT_BACK_ALONE
+    if if_missing == PUT_BACK_ALONE then if_missing = PUT_BACK end
     local own = find(all, lease)
     if not own and former ~= '' then
       own = find(all, former)
@@ -308,7 +310,7 @@ function shared_verbs()
       local fits = stored_limit == 0 or in_use > 0
         or (not own and permits > 0 and permits_taken(all) + permits <= limit and not find_renamed(all, lease))
       if not own and is_reclaim == '0' and has_lease_of_service(all, lease, old) then fits = false end
-      if not own and (if_missing == REFUSE or first_token(record) ~= first_token(text) or not fits) then
+      if not own and (not rejoins or first_token(record) ~= first_token(text) or not fits) then
         return {HELD_BY_OTHER, redis.call('PTTL', lock), counter}
       end
       counter = lease_verbs().raise(fence, counter, more, last, record or text, retention)

@@ -5,15 +5,16 @@ namespace LockActors.TestKit;
 /// <summary>Creates the writes of a shared lease, for tests that call a store directly.</summary>
 public static class SharedLeaseWrites
 {
-    public static StoreEffect Place(bool hasPermits) => new()
+    public static StoreEffect Place(bool hasPermits, uint service = 1) => new()
     {
         Verb = StoreVerb.Place,
-        Lease = LeaseId.New().NewGroup(service: 1, hasPermits),
+        Lease = LeaseId.New().NewGroup(service, hasPermits),
         Token = new(1),
         TokenBlock = 1,
         Ttl = TimeSpan.FromMinutes(5),
         Limit = hasPermits ? 2 : 0,
         Permits = 1,
+        Request = RequestId.New(),
     };
 
     /// <summary>The extension that admits a further holder.</summary>
