@@ -116,7 +116,7 @@ public sealed partial class LockMachine
         Invariant.Require(!_lease.IsHeld && _granting is null && !_store.IsBusy);
         Invariant.Require(AwaitsRestore || _queue.Count == 0);
         Invariant.Require(lease is null || !lease.Request.IsNone);
-        var migration = _loader.TakeMigration();
+        var migration = _loader.Migration;
         _lease.On(LeaseEvent.KeyRead);
         _store.Retry.Tries = 0;
         _tokens.RaiseTo(fence.Value);
@@ -130,6 +130,7 @@ public sealed partial class LockMachine
             AdoptUnlessEnded(lease, fence, askedAt);
         }
 
+        _loader.ForgetMigration();
         ApplyEarlyHolderCalls();
     }
 
@@ -196,7 +197,7 @@ public sealed partial class LockMachine
         migration.Complete(adopted, ref _lease, ref _holders, withHolds: Scope is null);
         if (left.Holds.Count > 0)
         {
-            // The holds were loaded a moment ago, so one of them is left.
+            // A lease is adopted only if one of its stored or exported holds is left.
             var remembered = (left.Holds, Epoch.Of(left.Lease!), mayBeLost);
             Scope?.Load(adopted, _holders.Only!, remembered, Ended, ConfirmDeadline);
         }

@@ -89,6 +89,13 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             reader.ConfirmWithin is null && IsShort(recorded.GetValueOrDefault(reader.Lease), At + reader.Left - now));
     }
 
+    /// <summary>Whether the store has lost a hold of the exported scope that has not ended. The lease is then held even
+    /// if all of its stored holds have ended.</summary>
+    public bool HasHoldMissingFrom(RestoredLease found, EndedRequests? outcomes) =>
+        Left.Lease is { ReentrancyScope.IsNone: false } exported && found.Lease == exported.Lease
+        && (MayBeLost || !Epoch.Of(found).IsAfter(Epoch.Of(exported))) && ScopeJournal.HoldsOf(found) is { } stored
+        && Left.Holds.Any(hold => !stored.ContainsKey(hold) && outcomes?.Find(hold)?.EndsHoldOf(found.Lease) != true);
+
     /// <summary>Whether another activation has ended an exported shared lease that the store lacks. The fencing counter
     /// shows that, or a later lease does. For an exclusive lease, a later verification detects it instead.</summary>
     /// <param name="latest">The first token of the latest lease that this process has stored.</param>

@@ -90,11 +90,5 @@ internal struct KeyLoader(bool mayWriteFirst)
         return new() { Verb = StoreVerb.Load };
     }
 
-    /// <returns>The state of the previous activation, or null if the key did not migrate.</returns>
-    public MigrationState? TakeMigration()
-    {
-        var migration = Migration;
-        Migration = null;
-        return migration;
-    }
+    public void ForgetMigration() => Migration = null;
 }
