@@ -9,9 +9,7 @@ namespace LockActors.Simulation.Stores;
 internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatter formatter)
 {
     private readonly Dictionary<LockKey, SimLeaseStore> _keys = [];
-
-    /// <summary>Each key as it was before its last write.</summary>
-    private readonly Dictionary<LockKey, SimLeaseStore> _replica = [];
+    private readonly Dictionary<LockKey, LaggingCopy<SimLeaseStore>> _replica = [];
     private readonly HashSet<LockKey> _unwrittenSinceFailover = [];
     private TimeSpan _since;
     private TimeSpan _extendedUntil;
@@ -29,11 +27,12 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
     /// </summary>
     public bool CountsPermits { get; init; }
 
+    /// <summary>How many writes of each key its replica lacks.</summary>
+    public int ReplicationLag { get; init; } = 1;
+
     public bool IsDown { get; set; }
 
     public int Losses { get; private set; }
-
-    public int Failovers { get; private set; }
 
     public int ProlongedLosses { get; private set; }
 
@@ -69,7 +68,8 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
         var isCheck = effect is { Verb: StoreVerb.Extend, Ttl.Ticks: 0 };
         if (reply.Outcome == StoreOutcome.Done && !isCheck)
         {
-            _replica[key] = before;
+            _replica.TryAdd(key, new(ReplicationLag, before));
+            _replica[key].OnWritten(before);
             _unwrittenSinceFailover.Remove(key);
             Written?.Invoke(effect);
         }
@@ -98,16 +98,15 @@ internal sealed class ModelRedis(Simulator simulator, Trail? trail, TrailFormatt
 
     public void Note(string text) => trail?.Add(text);
 
-    /// <summary>Continues with a replica that lacks the last write of each key.</summary>
+    /// <summary>Continues with a replica that lacks the last writes of each key.</summary>
     public void FailOver()
     {
         var replica = _replica.ToList();
-        Failovers++;
         RestartEmpty();
-        foreach (var (key, leases) in replica)
+        foreach (var (key, copy) in replica)
         {
-            _keys[key] = leases;
-            _replica[key] = leases.Copy();
+            _keys[key] = copy.Data;
+            _replica[key] = new(ReplicationLag, copy.Data.Copy());
             _unwrittenSinceFailover.Add(key);
         }
     }

@@ -24,6 +24,9 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
         : Has(Switch.RealScripts) ? StoreKind.Redis
         : StoreKind.ModelOfRedis;
 
+    /// <summary>How many writes of the lock a replica or a snapshot lacks.</summary>
+    public int ReplicationLag => Has(Switch.LongLags) ? RandomOf("lag").Next(2, 9) : 1;
+
     public bool Has(Switch part) => Switches.Contains(part);
 
     public SwarmSettings With(IEnumerable<Switch> parts) => this with { Switches = Switches.Union(parts) };
@@ -58,7 +61,7 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo or Switch.Crowds => 0.15,
         Switch.RealScripts or Switch.Redlock or Switch.GrainStorage => 0.1,
         Switch.HotReaders => 0.05,
-        Switch.MixedLimits => 0.35,
+        Switch.MixedLimits or Switch.LongLags => 0.35,
         Switch.SharingServices => 0.7,
         Switch.MasterCuts or Switch.MasterRestarts => 2.4 * faults,
         Switch.CoincidingFaults or Switch.FaultsAfterRecovery => 0.5,

@@ -144,4 +144,7 @@ internal enum Switch
 
     /// <summary>Each holder of permits has a limit of its own.</summary>
     MixedLimits,
+
+    /// <summary>A replica or a snapshot lacks up to eight writes of the lock, instead of one.</summary>
+    LongLags,
 }

@@ -18,6 +18,7 @@ internal sealed class ModelStore : Store
         Redis = new(world.Simulator, world.Trail, world.Formatter)
         {
             CountsPermits = world.Settings.Has(Switch.SingleRedis) && world.Settings.Store != StoreKind.Own,
+            ReplicationLag = world.Settings.ReplicationLag,
         };
 
         // The random bits of a lease id can look like the address of a cached lease.

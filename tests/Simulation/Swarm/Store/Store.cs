@@ -32,7 +32,7 @@ internal abstract class Store
     public abstract ILeaseStore Connect(Node process);
 
     /// <summary>Takes the first server down, and starts it again after some time.</summary>
-    /// <param name="keepsOlderData">Whether it comes back with all but its last write of the lock, as a replica or a
+    /// <param name="keepsOlderData">Whether it comes back without its last writes of the lock, as a replica or a
     /// snapshot has it. Otherwise it is empty.</param>
     public abstract void Restart(TimeSpan downtime, bool keepsOlderData);
 

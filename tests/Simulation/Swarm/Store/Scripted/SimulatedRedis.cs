@@ -26,8 +26,8 @@ internal sealed class SimulatedRedis
     private readonly ScriptTrail _trail;
     private Dictionary<string, StoredKey> _keys = [];
 
-    /// <summary>The keys before the last write of the lock.</summary>
-    private Dictionary<string, StoredKey> _older = [];
+    /// <summary>The keys before the last writes of the lock.</summary>
+    private LaggingCopy<Dictionary<string, StoredKey>> _older;
     private bool _hasLeaseScript;
     private long _startedAt;
 
@@ -42,6 +42,7 @@ internal sealed class SimulatedRedis
         _world = world;
         _number = number;
         _trail = new(world.Formatter);
+        _older = new(world.Settings.ReplicationLag, []);
         Access = new(world.Simulator);
 
         // A master of a quorum votes only once it has run for the longest TTL.
@@ -162,8 +163,8 @@ internal sealed class SimulatedRedis
         var isPromoted = keepsOlderData && _hasReplica;
         _followed = isPromoted ? RunId : NoMaster;
         _startedAt = isPromoted ? _startedAt : Now;
-        _older = keepsOlderData ? _older : [];
-        _keys = new(_older);
+        _older = new(_world.Settings.ReplicationLag, keepsOlderData ? _older.Data : []);
+        _keys = new(_older.Data);
         _hasLeaseScript = false;
         Restarts++;
         Access.IsDown = false;
@@ -179,10 +180,11 @@ internal sealed class SimulatedRedis
         var writesLock = result.Changes.Any(change => change.Key == LockName
             || (change.Key.Contains(LockName, StringComparison.Ordinal) && change.Key != WaitQueueName
                 && change.Stored?.Value != Find(change.Key)?.Value));
-        _older = writesLock ? new(_keys) : _older;
+        Dictionary<string, StoredKey>? older = writesLock ? new(_keys) : null;
         result.ApplyTo(_keys);
-        if (writesLock)
+        if (older is not null)
         {
+            _older.OnWritten(older);
             Written?.Invoke(before);
         }
     }
