@@ -98,11 +98,10 @@ public sealed partial class LockMachine
         return Later(Later(held, beingWritten), Later(UnloadedLeaseUntil, _pause.BarredUntil)) - now;
     }
 
-    /// <summary>Whether the load after a refused extension shows an earlier state than the recovered lease, which only
-    /// another activation would restore. A machine that is restoring the lease itself needs the load to finish that.
-    /// </summary>
+    /// <summary>Whether a load may show an earlier state than the recovered lease, which only another activation
+    /// would restore. A machine that is restoring the lease itself needs the load to finish that.</summary>
     internal bool PrecedesRecoveredLease(RestoredLease[] loaded, FencingToken fence) =>
-        _loader.Refused == StoreCallPurpose.Renew && _lease is { State: LeaseState.Recovered, MayBeLost: false }
+        _lease is { State: LeaseState.Recovered, MayBeLost: false }
         && (fence.Value < _lease.StoredFence || Array.TrueForAll(loaded, found => found.Token < _lease.Token));
 
     /// <summary>Whether a call that waits for the load in flight names a lease, or a hold of a scope, that is neither

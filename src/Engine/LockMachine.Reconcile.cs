@@ -239,8 +239,13 @@ public sealed partial class LockMachine
     private void EndMissingLease()
     {
         var uncertain = _lease.IsRestoredHere ? [] : _holders.Known.Select(static holder => holder.Lease).ToArray();
+        var calls = ConsultsStore && !_lease.IsRestoredHere && !_holders.ShareLease ? _renewals.TakeAll() : [];
         EndAll(EndReason.Lost);
         Array.ForEach(uncertain, Outcomes.Reopen);
+        foreach (var call in calls)
+        {
+            RunAgainAfterLoad(call);
+        }
     }
 
     private void ForgetSharedLease()

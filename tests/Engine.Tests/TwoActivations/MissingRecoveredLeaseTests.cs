@@ -33,4 +33,36 @@ public sealed class MissingRecoveredLeaseTests : GrainAndStandby
 
         Assert.Contains(answers, static answer => answer.Kind == AnswerKind.Renewed);
     }
+
+    [Fact]
+    public void Renewal_DuringTheVerificationThatMissesTheLease_LoadsTheKey()
+    {
+        var lease = RecoverAtStandby();
+        Standby.Acquire(Request(2) with { Wait = TimeSpan.FromSeconds(10) });
+        Assert.Empty(Standby.Renew(lease));
+
+        var answers = Key.Run(Standby, rig => rig.Refused(StoreRefusalKind.Absent, fence: Key.Store.Fence));
+
+        Assert.Contains(answers, static answer => answer.Kind == AnswerKind.Renewed);
+    }
+
+    /// <summary>The actor then probes for a data loss before the machine gets the load.</summary>
+    [Fact]
+    public void Load_ForAHandBackThatMissesTheLease_MayPrecedeARestore()
+    {
+        var lease = RecoverAtStandby();
+
+        Standby.Confirm(lease, hold: default);
+
+        Assert.Equal(StoreVerb.Load, Standby.Effect.Verb);
+        Assert.True(Standby.Machine.PrecedesRecoveredLease([], new(Key.Store.Fence)));
+        Assert.False(Standby.Machine.PrecedesRecoveredLease([Key.Store.Load(Key.Now).Lease!], new(Key.Store.Fence)));
+    }
+
+    private LeaseId RecoverAtStandby()
+    {
+        var lease = Hold(Grain, Request(1));
+        Standby.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);
+        return lease;
+    }
 }
