@@ -3,7 +3,8 @@
 -- Guarantees: it changes nothing unless the lock and its fence are as they were before the other masters were read. It
 -- never shortens a lease or replaces a later journal, and never writes a lease whose removal has left a mark.
 -- seen, seen_fence: the lock's value, or empty if it was free, and its fence record.
--- journal, version, early: the lease's journal or empty, its version, and by how much it expires before the lease.
+-- journal, early: the lease's journal or empty, and by how much it expires before the lease.
+-- version: the latest version of a stored journal that it may replace.
 local function repair(lock, fence, lease, ttl, record, retention, seen, seen_fence, journal, version, early)
   local function read(name)
     local text = redis.pcall('GET', '{' .. lock .. '}:' .. name)
