@@ -355,9 +355,10 @@ internal sealed class RedlockLeaseStore
             return StoreReply.Done;
         }
 
-        if (!round.Read(static quorum => quorum.IsCertainlyRefused))
+        if (!round.Read(static quorum => quorum.IsCertainlyRefused && quorum.KnownFence == quorum.HighestFence))
         {
-            // A master that is down can decide the round before the voters have shown that the lease has ended.
+            // A master that is down, or lacks the fencing counter, can decide the round before the others have shown
+            // that the lease has ended.
             await round.AllRepliesAsync().ConfigureAwait(false);
         }
 

@@ -122,6 +122,33 @@ public sealed class MissingLeaseTests
         Assert.Null(await rig.Servers[2].GetAsync(LockName));
     }
 
+    /// <summary>Without the fencing counter, a released lease looks like one that the masters have lost.</summary>
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Verification_ThatAMasterWithoutTheCounterRefusesEarly_ReportsTheMajoritysCounter(int last)
+    {
+        await using var rig = await RedisRig.StartAsync(3);
+        await using var slow = new WithholdingRelay(rig.Servers[last]);
+        var masters = Enumerable.Range(0, 3).ToArray();
+        var store = await StoreAsync(rig, [.. masters.Select(at => at == last ? slow : null)], new SimClock());
+        RedisServer[] released = [rig.Servers[last], rig.Servers[(last + 1) % 3]];
+        await WriteAsync(Renewal, released);
+        await Task.WhenAll(released.Select(static master => master.AskAsync($"DEL {LockName}")));
+        slow.Withhold();
+
+        var verifying = store.ExtendAsync(Key, Renewal with { Ttl = TimeSpan.Zero }).AsTask();
+        await Poll.UntilAsync(
+            () => masters.All(at => store.Voters[at].Master.Changes.Count == (at == last ? 1 : 0)),
+            "the replies of the other masters",
+            LockRequests.Patience);
+        slow.Deliver();
+
+        var refusal = (await verifying.Soon()).Refusal;
+        Assert.Equal((StoreRefusalKind.Absent, Renewal.Token), (refusal.Kind, refusal.Fence));
+    }
+
     /// <param name="relays">For each master, the relay in front of it or null.</param>
     private static async Task<RedlockLeaseStore> StoreAsync(
         RedisRig rig, WithholdingRelay?[] relays, TimeProvider? time = null)
