@@ -154,6 +154,35 @@ public sealed class RepairTests
         Assert.Equal((hasOwnerWritten ? renewal : claim).Lease.Reveal(), await rig.Server.GetAsync(Key));
     }
 
+    /// <summary>A lease that outlasts its journal has unknown holders, because a process without journals may have
+    /// extended it.</summary>
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Repair_ThatArrivesAfterALaterWrite_ProlongsItsJournalWithTheLease(int minutesEarly)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var guards = GuardsOf(await OpenAsync(rig)).Take(1).ToArray();
+        var placed = SharedLeaseWrites.Place(hasPermits: false).WithJournal(version: 1);
+        var journal = $"{{{Key}}}:holders:{placed.Lease.Reveal()[..16]}";
+        await WriteAsync(guards, Commands.Place("k", placed));
+        var seen = (await guards[0].Master.LoadAsync(Commands.Load("k"), LockRequests.Patience))!.Value;
+        var wanted = seen with { Left = QuorumRig.LongTtl };
+        var repair = Commands.Repair("k", placed.Lease, seen, wanted, seen.CopyJournalOf(placed.Lease));
+        await WriteAsync(guards, Commands.Extend("k", placed.WithJournal(version: 2), MissingLeasePolicy.Report));
+        var leaseExpiry = await ExpiryAsync(Key);
+        await rig.Server.AskAsync($"PEXPIREAT {journal} {leaseExpiry - (minutesEarly * 60_000)}");
+
+        await WriteAsync(guards, repair);
+
+        Assert.EndsWith(" 2\n", await rig.Server.GetAsync(journal), StringComparison.Ordinal);
+        Assert.True(await ExpiryAsync(Key) > leaseExpiry);
+        Assert.Equal(minutesEarly, Math.Round((await ExpiryAsync(Key) - await ExpiryAsync(journal)) / 60_000.0));
+
+        async Task<long> ExpiryAsync(string key) =>
+            long.Parse(await rig.Server.AskAsync($"PEXPIRETIME {key}"), provider: null);
+    }
+
     /// <summary>The removal has reached only the first master so far.</summary>
     [RedisTheory]
     [InlineData(false, false)]

@@ -19,11 +19,17 @@ local function repair(lock, fence, lease, ttl, record, retention, seen, seen_fen
   -- The lease under another id may be a claim that has been repeated since the read, and that can still win.
   if has_later_journal and held and held ~= lease then return {HELD_BY_OTHER, 0, 0} end
 
+  -- A later journal is prolonged with its lease, or it would show that a process without journals has extended that.
+  local key = journal_key(lock, lease)
+  local keeps_journal = has_later_journal and held
+  if keeps_journal then early = math.max(0, expires_early_by(lock, key)) end
+
   ttl = math.max(tonumber(ttl), redis.call('PTTL', lock))
   redis.call('SET', lock, lease, 'PX', ttl)
   redis.call('SET', fence, record, 'PX', fence_ttl(fence, retention))
-  local key = journal_key(lock, lease)
-  if journal ~= '' and not has_later_journal and not may_be_elsewhere(lock, key) then
+  if keeps_journal then
+    redis.pcall('PEXPIRE', key, math.max(1, ttl - early))
+  elseif journal ~= '' and not has_later_journal and not may_be_elsewhere(lock, key) then
     redis.pcall('SET', key, journal, 'PX', math.max(1, ttl - early))
   end
   return true
