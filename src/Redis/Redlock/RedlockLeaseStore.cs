@@ -283,6 +283,12 @@ internal sealed class RedlockLeaseStore
 
         if (won || !round.Read(static quorum => quorum.IsCertainlyRefused))
         {
+            if (!won && effect.Lease.IsOfGroup && round.Read(static quorum => quorum.IsSplitWithoutFailure))
+            {
+                // Repeating the round would neither win it nor get it refused. The load merges the ids of the lease.
+                await _reader.LoadAsync(key).ConfigureAwait(false);
+            }
+
             var lacked = written.Select(
                 static master => $"{master.Name} lacked the lease, and counts from the next renewal on");
             return StoreReply.Unanswered(Why([.. round.Causes, .. lacked]));

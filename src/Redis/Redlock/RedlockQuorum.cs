@@ -49,6 +49,11 @@ internal sealed class RedlockQuorum
         is MasterResultCode.Done or MasterResultCode.Uncounted or MasterResultCode.HeldByOther
         or MasterResultCode.FenceTooLow);
 
+    /// <summary>Whether some masters have made the change and others have another value, although none has failed or
+    /// can get the lease from this round.</summary>
+    public bool IsSplitWithoutFailure => _done > 0 && Others > 0
+        && !_replies.Any(static reply => reply?.Answer is null or MasterResultCode.Unknown or MasterResultCode.Missing);
+
     /// <summary>Why masters did not vote or answer.</summary>
     public IReadOnlyList<string> Causes => [.. _replies.Select(static reply => reply?.Cause).OfType<string>()];
 

@@ -19,7 +19,7 @@ internal sealed class RedlockReader(
 
     /// <summary>Reads the lock from the masters. The votes of a failed round disappear quickly and a lease does not, so
     /// an ambiguous result is read again for a third of a second. A shared lease is then merged if none of its ids
-    /// can have a majority.</summary>
+    /// can have a majority of the voters.</summary>
     public async ValueTask<StoredState> LoadAsync(LockKey key)
     {
         var load = commands.Load(key);
@@ -29,7 +29,8 @@ internal sealed class RedlockReader(
             var answers = await AskAllAsync(load).ConfigureAwait(false);
             var states = Array.ConvertAll(answers, static answer => answer.State);
             var state = Judge(states, masters.Length);
-            if (state.Lease is not { } lease || VotesFor(lease.Lease, states) >= Majority)
+            var isSplit = state.Lease is { Lease: var id } && _merger.IsSplit(id, answers);
+            if (state.Lease is not { } lease || (!isSplit && VotesFor(lease.Lease, states) >= Majority))
             {
                 return state;
             }
@@ -41,13 +42,14 @@ internal sealed class RedlockReader(
                 continue;
             }
 
-            // A merge makes the holders unknown, so it is not made while a silent master may complete an id's majority.
-            var possible = CountPossibleLeases(states);
-            if (reads > MaxReads || possible > 0
+            // A merge can make holders unknown, so it is not made while a silent master may complete an id's majority.
+            if (reads > MaxReads || !isSplit
                 || !await _merger.TryMergeAsync(key, lease.Lease, answers).ConfigureAwait(false))
             {
                 // A guess could report a valid lock as lost, and no grant or renewal can win meanwhile.
-                return possible > 1 ? StoredState.Unanswered("the masters that answer have different leases") : state;
+                return CountPossibleLeases(states) > 1
+                    ? StoredState.Unanswered("the masters that answer have different leases")
+                    : state;
             }
         }
     }

@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Redis.Redlock;
 using LockActors.TestKit;
@@ -68,12 +69,31 @@ public sealed class SplitLeaseTests
 
     /// <summary>The third master has lost the lease, so it cannot show which journal a majority has had.</summary>
     [RedisTheory]
-    [InlineData("a further holder")]
-    [InlineData("a holder that is done")]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    public async Task Load_WhenTheJournalsDisagreeOnAHolder_CountsItAsUnknownUntilItExpires(int master, bool isDone)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        await rig.Servers[2].AskAsync($"DEL {LockName}");
+        var done = isDone ? Holder(2, until: Hour + (Ttl / 4), isDone) : "";
+        await WriteAsync(rig, master, Holder(1) + Holder(2, until: Ttl / 2));
+        await WriteAsync(rig, 1 - master, Holder(1, until: Hour + Ttl) + done, at: Hour);
+
+        var journal = await LoadJournalAsync(rig, store, master);
+
+        Assert.Equal([Some.Lease(1).Reveal()], IdsIn(journal, "H"));
+        var elapsed = Ttl - (long)(await rig.Servers[master].LeftAsync(LockName)).TotalMilliseconds;
+        Assert.InRange(Parse(journal[^1][4]), (Ttl / 2) - elapsed - (Ttl / 10), Ttl / 2);
+    }
+
+    [RedisTheory]
     [InlineData("unknown holders")]
     [InlineData("another limit")]
     [InlineData("a damaged line")]
-    public async Task Load_WhenTheJournalsDisagree_HasUnknownHolders(string difference)
+    public async Task Load_WithoutAMajorityOfComparableJournals_HasUnknownHoldersForTheWholeLease(string difference)
     {
         await using var rig = await QuorumRig.StartAsync();
         var store = await OpenAsync(rig);
@@ -81,8 +101,6 @@ public sealed class SplitLeaseTests
         await WriteAsync(rig, master: 0, Holder(1));
         await (difference switch
         {
-            "a further holder" => WriteAsync(rig, master: 1, Holder(1) + Holder(2)),
-            "a holder that is done" => WriteAsync(rig, master: 1, Holder(1, isDone: true)),
             "unknown holders" => WriteAsync(rig, master: 1, Holder(1), unknownFor: Ttl),
             "another limit" => WriteAsync(rig, master: 1, Holder(1), limit: 3),
             _ => WriteAsync(rig, master: 1, Holder(1) + @"H\n"),
@@ -102,19 +120,95 @@ public sealed class SplitLeaseTests
     {
         await using var rig = await QuorumRig.StartAsync();
         var store = await OpenAsync(rig);
-        var masters = store.Voters.Select(static voter => voter.Master).ToArray();
         await WriteAsync(rig, master: 0, Holder(1) + Holder(2), version: 3);
         await WriteAsync(rig, master: 1, Holder(1));
         await WriteAsync(rig, master: 2, Holder(1), version: 100);
-        var answers = await Task.WhenAll(masters.Select(static async master =>
-            new MasterAnswer(master, (await master.LoadAsync(Commands.Load(Key), LockRequests.Patience))!.Value)));
+        var answers = await ReadAsync(store);
         await WriteAsync(rig, master: 1, Holder(1) + Holder(2), version: 3, id: IdOn(keepsId ? 1 : 0));
 
-        await new SplitLeaseMerger(masters, Commands, new() { NodeTimeout = LockRequests.Patience })
-            .TryMergeAsync(Key, Placed.Lease, answers);
+        await MergeAsync(answers);
 
         Assert.Contains(Some.Lease(2).Reveal(), await rig.Servers[0].GetAsync(JournalName));
         Assert.Contains(Some.Lease(2).Reveal(), await rig.Servers[1].GetAsync(JournalName));
+    }
+
+    /// <summary>The unknown holders of the merge would end before the renewed holder does.</summary>
+    [RedisFact]
+    public async Task Merge_OfUnknownHoldersAfterARenewalSinceTheRead_KeepsItsRecord()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        await rig.Servers[2].AskAsync($"DEL {LockName}");
+        await WriteAsync(rig, master: 0, Holder(1), unknownFor: Ttl);
+        await WriteAsync(rig, master: 1, Holder(1), unknownFor: Ttl);
+        var answers = await ReadAsync(store);
+        await WriteAsync(rig, master: 0, Holder(1, until: 2 * Ttl), unknownFor: Ttl, version: 3);
+
+        await MergeAsync(answers);
+
+        Assert.Contains(Some.Lease(1).Reveal(), await rig.Servers[0].GetAsync(JournalName));
+    }
+
+    /// <summary>A removal of the id that has the restarted master's vote would leave the other id on a voter, where it
+    /// blocks the lock.</summary>
+    [RedisTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Load_WhenOnlyARestartedMasterCompletesAMajority_GivesTheVotersOneId(int young)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig, young);
+        var (first, second) = ((young + 1) % 3, (young + 2) % 3);
+        await WriteAsync(rig, young, Holder(1), id: IdOn(first));
+        await WriteAsync(rig, first, Holder(1));
+        await WriteAsync(rig, second, Holder(1));
+
+        var journal = await LoadJournalAsync(rig, store, first);
+
+        Assert.Equal(journal[^1][6], await rig.Servers[second].GetAsync(LockName));
+        Assert.Equal("0", journal[^1][4]);
+    }
+
+    [RedisTheory]
+    [InlineData("DEL lock:k")]
+    [InlineData("ACL SETUSER default -evalsha -eval")]
+    public async Task Load_WhenOnlyOneVoterShowsTheLease_LeavesItsId(string faultOfTheOtherVoter)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig, young: 0);
+        await WriteAsync(rig, master: 0, Holder(1), id: IdOn(1));
+        await WriteAsync(rig, master: 1, Holder(1));
+        await rig.Servers[2].AskAsync(faultOfTheOtherVoter);
+
+        Assert.Equal(IdOn(1), (await store.LoadAsync(Key)).Lease!.Lease.Reveal());
+    }
+
+    /// <summary>No renewal can win or be refused, so nothing else would make the owner load the lease.</summary>
+    [RedisFact]
+    public async Task Renewal_ThatAFailedClaimAndARestartedMasterLeaveUndecided_GivesTheVotersOneId()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig, young: 0);
+        await rig.Servers[0].AskAsync($"SET {{{LockName}}}:young {Placed.Lease.Reveal()[..16]}");
+        await WriteAsync(rig, master: 1, holders: "");
+        var renewal = Placed.WithJournal(version: 2) with { Verb = StoreVerb.Extend };
+
+        Assert.Equal(StoreOutcome.Failed, (await store.ExtendAsync(Key, renewal)).Outcome);
+
+        Assert.Equal(await rig.Servers[1].GetAsync(LockName), await rig.Servers[2].GetAsync(LockName));
+        Assert.Equal(StoreOutcome.Refused, (await store.ExtendAsync(Key, renewal)).Outcome);
+    }
+
+    private static Task<MasterAnswer[]> ReadAsync(RedlockLeaseStore store) =>
+        Task.WhenAll(store.Voters.Select(static async voter => new MasterAnswer(
+            voter.Master, (await voter.Master.LoadAsync(Commands.Load(Key), LockRequests.Patience))!.Value)));
+
+    private static Task<bool> MergeAsync(MasterAnswer[] answers)
+    {
+        var masters = Array.ConvertAll(answers, static answer => answer.Master);
+        return new SplitLeaseMerger(masters, Commands, new() { NodeTimeout = LockRequests.Patience })
+            .TryMergeAsync(Key, Placed.Lease, answers);
     }
 
     private static long Parse(string number) => long.Parse(number, provider: null);
@@ -132,13 +226,21 @@ public sealed class SplitLeaseTests
         $@"H {Some.Lease(number).Reveal()} {Some.Request(number).Value:N}  1 0 {until} {Ttl} {(isDone ? 1 : 0)} a\n";
 
     /// <summary>Opens a store, and writes the lease to every master.</summary>
-    private static async Task<RedlockLeaseStore> OpenAsync(RedisRig rig)
+    /// <param name="young">A master that then counts as restarted, and has kept the lease.</param>
+    private static async Task<RedlockLeaseStore> OpenAsync(RedisRig rig, int? young = null)
     {
         var store = (RedlockLeaseStore)rig.Store(QuorumRig.Excluding);
         await store.UntilStatusAsync(Voter, Voter, Voter);
         foreach (var voter in store.Voters)
         {
             await voter.Master.RunAsync(Commands.Place(Key, Placed), LockRequests.Patience);
+        }
+
+        if (young is { } restarted)
+        {
+            await rig.Servers[restarted].AskAsync($"DEL {QuorumMarker.Key}");
+            store = (RedlockLeaseStore)rig.Store(QuorumRig.Excluding);
+            await store.UntilStatusAsync([.. Enumerable.Range(0, 3).Select(at => at == young ? Young : Voter)]);
         }
 
         return store;
