@@ -363,7 +363,7 @@ internal sealed class RedlockLeaseStore
 
         if (!round.Read(static quorum => quorum.IsCertainlyRefused && quorum.KnownFence == quorum.HighestFence))
         {
-            // A master that is down, or lacks the fencing counter, can decide the round before the others have shown
+            // A master that is down, or lacks the fencing counter, can decide the round before a majority has shown
             // that the lease has ended.
             await round.AllRepliesAsync().ConfigureAwait(false);
         }
