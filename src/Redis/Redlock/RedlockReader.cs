@@ -24,6 +24,7 @@ internal sealed class RedlockReader(
     {
         var load = commands.Load(key);
         var pause = FirstPause;
+        var wasSplit = false;
         for (var reads = 1; ; reads++)
         {
             var answers = await AskAllAsync(load).ConfigureAwait(false);
@@ -35,6 +36,7 @@ internal sealed class RedlockReader(
                 return state;
             }
 
+            wasSplit |= isSplit;
             if (reads < MaxReads)
             {
                 await Task.Delay(pause, time).ConfigureAwait(false);
@@ -47,7 +49,7 @@ internal sealed class RedlockReader(
                 || !await _merger.TryMergeAsync(key, lease.Lease, answers).ConfigureAwait(false))
             {
                 // A guess could report a valid lock as lost, and no grant or renewal can win meanwhile.
-                return CountPossibleLeases(states) > 1
+                return CountPossibleLeases(states) > 1 || (wasSplit && states.Length < masters.Length)
                     ? StoredState.Unanswered("the masters that answer have different leases")
                     : state;
             }

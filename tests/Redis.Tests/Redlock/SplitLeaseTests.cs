@@ -184,6 +184,34 @@ public sealed class SplitLeaseTests
         Assert.Equal(IdOn(1), (await store.LoadAsync(Key)).Lease!.Lease.Reveal());
     }
 
+    /// <summary>The last read alone shows one id that may have a majority. Its owner would take that for an unchanged
+    /// lease, and report it as lost after its next refusals.</summary>
+    [RedisFact]
+    public async Task Load_WhoseMasterFailsAfterItHasShownASplit_IsUnanswered()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        await using var relay = new WithholdingRelay(rig.Servers[1]);
+        await OpenAsync(rig);
+        await rig.Servers[2].AskAsync($"DEL {LockName}");
+        await WriteAsync(rig, master: 0, Holder(1));
+        await WriteAsync(rig, master: 1, Holder(1));
+        var store = rig.Store(options => QuorumRig.Excluding(options) with
+        {
+            Masters = [options.Masters[0], $"{relay.EndPoint},{PatientRedis.Words}", options.Masters[2]],
+        });
+        await store.UntilStatusAsync(Voter, Voter, Voter);
+        relay.WithholdFrom(LockName);
+        var loading = store.LoadAsync(Key).AsTask();
+        await relay.UntilWithheldAsync(LockName);
+        relay.DeliverUpTo(LockName);
+        await relay.UntilWithheldAsync(LockName);
+
+        await rig.Servers[1].AskAsync("ACL SETUSER default -evalsha -eval");
+        relay.Deliver();
+
+        Assert.False((await loading.Soon()).IsKnown);
+    }
+
     /// <summary>No renewal can win or be refused, so nothing else would make the owner load the lease.</summary>
     [RedisFact]
     public async Task Renewal_ThatAFailedClaimAndARestartedMasterLeaveUndecided_GivesTheVotersOneId()
