@@ -19,6 +19,22 @@ public sealed class FailedWriteFoundElsewhereTests : GrainAndStandby
         Assert.Equal([AnswerKind.Unavailable, AnswerKind.Renewed], answers.Select(static answer => answer.Kind));
     }
 
+    [Fact]
+    public void Renewal_OfAHoldThatReenteredTheWriteOfACancelledRequest_Succeeds()
+    {
+        Grain.Acquire(InScope(1) with { Wait = TimeSpan.FromSeconds(10) });
+        Key.Store.Apply(Grain.Effect, Key.Now);
+        Grain.Cancel(1);
+        var lease = Hold(Standby, InScope(2));
+        Key.Run(Grain, static rig => rig.Failed());
+        Pass(0.1);
+
+        Renew(Grain, lease);
+
+        Release(Grain, lease, hold: 2);
+        Assert.Equal(AnswerKind.Granted, TryAsRival());
+    }
+
     public static TheoryData<LockMode, double> Requests => new()
     {
         { LockMode.Exclusive, 0 },
