@@ -14,11 +14,8 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     /// <summary>The findings of these seeds. Each is a limit that the store's data leaves.</summary>
     private static readonly (int Seed, Rule Rule)[] KnownFindings =
     [
-        // In a store without holder records, a standby lets a request wait for the permit that the paused grain has
-        // written for it.
-        (541, Rule.NoOrphanedLease),
-
-        // In such a store, the repeated request of a reader gets a second share from the successor of a dead silo.
+        // In a store without holder records, the repeated request of a reader gets a second share from the successor of
+        // a dead silo.
         (251, Rule.SameGrant),
     ];
 
@@ -30,6 +27,17 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData("151-600")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public Task Swarm_OfFurtherSeeds_HasOnlyItsKnownFindings(string usual) => RunAsync(Seeds.AskedForOr(usual));
+
+    /// <summary>In a store without holder records, a standby lets a request wait for the permit that the paused grain
+    /// has written for it.</summary>
+    [Fact]
+    [Trait(TestLength.Name, TestLength.Medium)]
+    public async Task Run_OfAPermitThatOnlyAPausedGrainKnows_HasItsKnownFinding() => Assert.Equal(
+        [(541, Rule.NoOrphanedLease)],
+        await FindingsOfAsync(
+            "541 --only ProtocolCallers,Upgrades,Permits,SharedScopes,MinHold,SavedLocks,Caching,Cancellations,"
+            + "ShortTtls,LongIdleTimes,ThirdSilo,OwnStore,SiloPauses,StoreStalls,RepeatedMessages,"
+            + "FaultsAfterRecovery"));
 
     /// <summary>Each of these runs has found a fault that needs a client, its router and a silo together.</summary>
     [Theory]
