@@ -138,7 +138,7 @@ internal struct StaleLeases
 
     /// <param name="Until">When the lease has certainly expired in the store, unless another activation extended
     /// it.</param>
-    /// <param name="UnlessExtended">Whether it may be removed or replaced only if nobody has extended it, because its
+    /// <param name="UnlessExtended">Whether it may be removed or replaced only if it has not been extended. Its
     /// holder may have renewed at another activation.</param>
     /// <param name="Epoch">See <see cref="StoreEffect.OldEpoch"/>.</param>
     public readonly record struct Entry(LeaseId Lease, TimeSpan Until, bool UnlessExtended, Epoch Epoch = default)

@@ -77,7 +77,7 @@ internal struct PendingRenewals
     }
 
     /// <summary>Requests a write of the lease with its remaining TTL, in case the store lost it. The entry has no
-    /// holder, so it causes an extension and answers nobody.</summary>
+    /// holder, so it causes an extension and answers no call.</summary>
     public void RewriteLease() => _calls.Add(default);
 
     public readonly bool Has(LeaseId holder)

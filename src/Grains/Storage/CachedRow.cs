@@ -13,8 +13,8 @@ internal sealed record CachedRow(LeaseRow Row, string? ETag, TimeSpan SeenAt)
     /// lock's row.</summary>
     public bool IsSecondRow { get; init; }
 
-    /// <summary>Until when holders may rely on the lease. If this silo wrote the row, that counts from before the write,
-    /// so that a series of writes does not add their durations.</summary>
+    /// <summary>Until when holders may rely on the lease. If this silo wrote the row, that counts from before the
+    /// write, so that a series of writes does not add their durations.</summary>
     public TimeSpan PromisedUntil { get; init; } = SeenAt + TimeSpan.FromMilliseconds(Row.TtlMs);
 
     public LeaseId Lease => LeaseId.FromBits(Row.Lease);

@@ -29,8 +29,8 @@ internal sealed class RowCache(TimeProvider time)
         }
     }
 
-    /// <summary>Gets the cached row if its lease expires within some time, and marks it as in doubt. It is returned only
-    /// once, until the row has been read again.</summary>
+    /// <summary>Gets the cached row if its lease expires within some time, and marks it as in doubt. It is returned
+    /// only once, until the row has been read again.</summary>
     public CachedRow? TakeExpiring(LockKey key, TimeSpan within) =>
         _rows.TryGetValue(key, out var entry) && entry is { IsTaken: false, Seen.Lease.IsNone: false }
         && entry.Seen.IsOf(key) && entry.Seen.HeldFor(time.Monotonic()) <= within

@@ -2,8 +2,7 @@ using LockActors.TestKit;
 
 namespace LockActors.Engine.Tests;
 
-/// <summary>A revoke ends the readers or permits of all lock services, and only a load shows those of the others.
-/// </summary>
+/// <summary>A revoke ends the readers or permits of all lock services, and only a load shows them all.</summary>
 public sealed class RevokeOfSharedLockTests
 {
     private readonly Rig _rig = Rig.OnStore(sharesReaders: true);
