@@ -33,6 +33,9 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
     private readonly RowCache _seen;
     private readonly GrainStorageClient _calls;
 
+    /// <summary>Expired leases are cleared one at a time, so that a burst of them delays no renewal.</summary>
+    private Task _lastClear = Task.CompletedTask;
+
     public GrainStorageLeaseStore(
         IGrainStorage storage,
         string name,
@@ -186,7 +189,16 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
             await Task.Delay(TimeSpan.FromMilliseconds(Milliseconds(left)), _time).ConfigureAwait(false);
         }
 
-        await _calls.WriteAsync(key, "release", new() { Fence = seen.Row.Fence }, seen).ConfigureAwait(false);
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _lastClear, done.Task).ConfigureAwait(false);
+        try
+        {
+            await _calls.WriteAsync(key, "release", new() { Fence = seen.Row.Fence }, seen).ConfigureAwait(false);
+        }
+        finally
+        {
+            done.SetResult();
+        }
     }
 
     private async ValueTask<StoreReply> VerifyAsync(LockKey key, StoreEffect effect)

@@ -46,6 +46,29 @@ public sealed class ExpiredRowTests : IDisposable
         Assert.Equal(LockOutcome.Busy, (await StartSilo().AcquireAsync(Request(LockMode.Exclusive))).Outcome);
     }
 
+    /// <summary>A crashed client may leave thousands of leases, whose removal must not delay the renewals of live ones.
+    /// </summary>
+    [Fact]
+    public async Task Leases_ThatExpireTogether_AreClearedOneAtATime()
+    {
+        var store = NewStore();
+        LockKey[] keys = ["a", "b", "c"];
+        foreach (var key in keys)
+        {
+            await store.PlaceAsync(key, SharedLeaseWrites.Place(hasPermits: false) with { Ttl = Ttl });
+        }
+
+        _clock.Advance(2 * Ttl);
+        var (started, stall) = (0, new TaskCompletionSource());
+        _rows.BeforeWrite = () => Interlocked.Increment(ref started) == 1 ? stall.Task : Task.CompletedTask;
+
+        Array.ForEach(keys, store.ClearIfExpired);
+        Assert.Equal(1, started);
+
+        stall.SetResult();
+        await Poll.UntilAsync(() => _rows.Writes == 2 * keys.Length, "the removals", TimeSpan.FromMinutes(1));
+    }
+
     public void Dispose() => _silos.ForEach(static silo => silo.Dispose());
 
     private static LockRequest Request(LockMode mode) => new()
@@ -64,9 +87,12 @@ public sealed class ExpiredRowTests : IDisposable
         return written.Task;
     }
 
+    private GrainStorageLeaseStore NewStore() =>
+        new(_rows, "test", new(), _clock, NullLogger.Instance, static () => false);
+
     private LockActor StartSilo()
     {
-        var store = new GrainStorageLeaseStore(_rows, "test", new(), _clock, NullLogger.Instance, static () => false);
+        var store = NewStore();
         _silos.Add(new(LockLimits.Default, store, Ttl, _clock, new ProcessMonitor(_clock)) { RecordsHolders = true });
         return _silos[^1].Get(Some.Key);
     }
