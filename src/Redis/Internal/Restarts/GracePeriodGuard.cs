@@ -203,7 +203,9 @@ internal sealed class GracePeriodGuard(RedisMaster master, RestartMonitor monito
                 // The lease's TTL counts from before the request, so the actor is made to ask again, with a new token.
                 // A delay drops fractions of a millisecond, for which the actor would ask again without a pause.
                 var delay = TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds));
-                master.SetTimeout(call, delay + call.Timeout);
+
+                // The delay bounds the call. After a pause of the process, a timeout could fire first and blame Redis.
+                master.ClearTimeout(call);
                 await (RealClock is { } real ? grace.WaitOnEitherClockAsync(real) : Task.Delay(delay, time))
                     .ConfigureAwait(false);
                 master.End(call, new MasterReply(MasterResultCode.FenceTooLow, Fence: call.Command.Token));
