@@ -104,6 +104,9 @@ public sealed class HungSiloTests : IAsyncLifetime
         _clock.Advance(1);
         await Cluster.TakeOnAsync(0, Key, Request() with { Ttl = TimeSpan.FromSeconds(10) });
         _clock.Advance(1);
+
+        // A silo that still reaches the storage counts the expiry itself, and clears the row.
+        Cluster.IsStoreCut = true;
         Cluster.Pause();
         await Cluster.UntilSwitchedAsync();
         var waiting = Cluster.Service.AcquireAsync(Key, Request()).AsTask();

@@ -79,10 +79,10 @@ public sealed class SweepTests
         Assert.Contains("2 runs, 0 failed", await process.RunAsync("1-2"));
     }
 
-    /// <summary>Seed 541 has one of the known findings of <see cref="Swarm.SwarmTests"/>.</summary>
+    /// <summary>Seed 251 has one of the known findings of <see cref="Swarm.SwarmTests"/>.</summary>
     [Theory]
     [InlineData("1", 0, "swarm: 2 seeds, 0 failed")]
-    [InlineData("540", 1, "smallest run: 541 --only ")]
+    [InlineData("250", 1, "smallest run: 251 --only ")]
     [Trait(TestLength.Name, TestLength.Medium)]
     public async Task Sweep_ExitsWith1_OnlyIfASeedHasAFinding(string from, int code, string line)
     {
