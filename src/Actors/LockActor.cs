@@ -50,6 +50,7 @@ public sealed partial class LockActor : IDeadlineOwner
             Service = table.Service,
             SharesReaders = store.SharesReaders,
             Address = table.Recalls?.Address,
+            MayHaveRemoteCallers = true,
             Turn = table.TakesTurns ? new() : null,
         };
     }

@@ -31,7 +31,7 @@ internal enum Assertion : byte
     /// <summary>A request whose call is late has not been granted by another activation.</summary>
     LateRequestHoldsNothing,
 
-    /// <summary>The lease for which the store has refused a grant is not that of the same request.</summary>
+    /// <summary>The stored lease that keeps a request out is not that of the same request.</summary>
     RefusedRequestHoldsNothing,
 
     /// <summary>A reader that has expired here has not become the writer at another activation.</summary>

@@ -9,7 +9,8 @@ internal struct EndedRequestRing()
 
     public readonly bool IsEmpty => _entries.Length == 0;
 
-    public void Add(in EndedRequest ended)
+    /// <returns>The entry that it has replaced, or the default value.</returns>
+    public EndedRequest Add(in EndedRequest ended)
     {
         if (_next == _entries.Length && _entries.Length < EndedRequests.Capacity)
         {
@@ -17,7 +18,9 @@ internal struct EndedRequestRing()
         }
 
         _next %= _entries.Length;
+        var replaced = _entries[_next];
         _entries[_next++] = ended;
+        return replaced;
     }
 
     public readonly EndedRequest? Find(RequestId request)

@@ -13,6 +13,7 @@ internal sealed class EndedRequests
     private EndedRequestRing _releasedEarlier = new();
     private EndedRequest _released;
     private bool _wasOfThisProcess;
+    private DisplacedOutcomes? _displaced;
 
     /// <summary>No lease that has ended here had a higher first token.</summary>
     private FencingToken _highestToken;
@@ -20,6 +21,10 @@ internal sealed class EndedRequests
     /// <summary>Whether no late or repeated call is possible, because only a client in this process used the key, with
     /// one call for each grant and release.</summary>
     public bool IsSettled => _ring.IsEmpty && _releasedEarlier.IsEmpty && _wasOfThisProcess;
+
+    /// <summary>Whether a holder's calls have come over a network, so that <see cref="DisplacedOutcomes"/> are kept.
+    /// </summary>
+    public bool HasRemoteCallers { get; set; }
 
     /// <summary>When the last request ended.</summary>
     public TimeSpan At { get; private set; }
@@ -68,7 +73,7 @@ internal sealed class EndedRequests
         {
             if (_released.Reason != EndReason.None && !_wasOfThisProcess)
             {
-                _releasedEarlier.Add(_released);
+                KeepDisplaced(_releasedEarlier.Add(_released), now);
             }
 
             At = now;
@@ -86,7 +91,7 @@ internal sealed class EndedRequests
     public void Add(in EndedRequest ended, TimeSpan now)
     {
         At = now;
-        _ring.Add(ended);
+        KeepDisplaced(_ring.Add(ended), now);
     }
 
     /// <summary>Forgets the end of a lease that the store still has. The outcomes of its requests stay.</summary>
@@ -127,6 +132,9 @@ internal sealed class EndedRequests
         return ended?.Reason ?? EndReason.None;
     }
 
+    /// <inheritdoc cref="DisplacedOutcomes.ReasonOf"/>
+    public EndReason ReasonOfDisplaced(Guid id) => _displaced?.ReasonOf(id) ?? EndReason.None;
+
     /// <summary>Adds the entries of <see cref="Save"/>. They need both buffers, or old cancellations would displace the
     /// latest releases.</summary>
     public void Import(IReadOnlyList<EndedRequest> saved, TimeSpan now)
@@ -152,5 +160,13 @@ internal sealed class EndedRequests
         }
 
         return all;
+    }
+
+    private void KeepDisplaced(in EndedRequest ended, TimeSpan now)
+    {
+        if (HasRemoteCallers && ended.Reason != EndReason.None)
+        {
+            (_displaced ??= new()).Add(ended, now);
+        }
     }
 }

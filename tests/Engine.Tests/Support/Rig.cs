@@ -32,6 +32,7 @@ internal sealed class Rig
         Machine = new LockMachine(mode, _limits, new FencingToken(fence), writesFirst)
         {
             SharesReaders = sharesReaders,
+            MayHaveRemoteCallers = true,
             Turn = takesTurns ? new() : null,
         };
         _manualStore = manualStore;

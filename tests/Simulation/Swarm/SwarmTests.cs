@@ -221,6 +221,8 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "29602693 --only GrainCallers,NestedScopes,SharedScopes,Handoffs,SecondSilo,ThirdSilo,Shutdowns,Failovers,"
         + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
+    [InlineData("28300276 --only ProtocolCallers,Readers,SecondSilo,HotReaders")]
+    [InlineData("28305272 --only ProtocolCallers,Caching,ThirdSilo,SlowFilter,Deactivations,Failovers,LongLags")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     [InlineData(
         "25407445 --only HttpCallers,Permits,ThirdSilo,TenantFilter,SiloPauses,LostMessages,StoreTimeouts,SingleRedis")]
