@@ -38,4 +38,8 @@ public sealed record LeftReader
 
     /// <summary>The silo on which the holder runs. Default: null, it is unknown.</summary>
     public string? HolderSilo { get; init; }
+
+    /// <summary>See <see cref="GrantState.HasShortRecord"/>. Such a holder is unconfirmed even if another activation
+    /// has granted it. This does not migrate with the key.</summary>
+    internal bool HasShortRecord { get; init; }
 }

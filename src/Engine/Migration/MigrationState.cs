@@ -307,6 +307,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         HeldFor = now - holder.GrantedAt,
         Left = holder.Grant.FullDeadline - now,
         ConfirmWithin = holder.Grant.IsProvisional ? holder.Deadline - now : null,
+        HasShortRecord = holder.Grant.HasShortRecord,
         IsDone = holder.IsDone,
         TraceId = holder.TraceId,
         HolderSilo = holder.Silo,

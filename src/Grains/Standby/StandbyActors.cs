@@ -76,7 +76,8 @@ internal sealed class StandbyActors(
     public static LeaseId ConfirmedHolderOf(LeftKey? left) => left switch
     {
         { Lease.Lease.IsOfGroup: false, ConfirmWithin: null } => left.Lease.Lease,
-        _ => left?.Readers.FirstOrDefault(static one => one is { ConfirmWithin: null, IsDone: false })?.Lease
+        _ => left?.Readers
+            .FirstOrDefault(static one => one is { ConfirmWithin: null, HasShortRecord: false, IsDone: false })?.Lease
             ?? default,
     };
 

@@ -223,6 +223,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     [InlineData("28300276 --only ProtocolCallers,Readers,SecondSilo,HotReaders")]
     [InlineData("28305272 --only ProtocolCallers,Caching,ThirdSilo,SlowFilter,Deactivations,Failovers,LongLags")]
+    [InlineData(
+        "28309553 --only Permits,Handoffs,SecondSilo,ThirdSilo,SiloPauses,Shutdowns,LostMessages,RepeatedMessages,"
+        + "AnyActivation,FaultsAfterRecovery,SingleRedis,Crowds,HotReaders")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     [InlineData(
         "25407445 --only HttpCallers,Permits,ThirdSilo,TenantFilter,SiloPauses,LostMessages,StoreTimeouts,SingleRedis")]
