@@ -146,7 +146,10 @@ internal struct PendingRenewals
 
         // A closed lease may open only with a renewal. Acquires that are repeated until then must let it expire.
         var wanted = holders.IsClosedExclusive ? WithoutAcquires(holders.HaveReentered(lease)) : _calls.All;
-        return lease.Extension(wanted, sharesPermits, isDone: holders.Only?.IsDone == true, limits, now) with
+
+        // A restored lease may have been revoked. A higher counter would make the store refuse its successor's restore.
+        var takesTokens = sharesPermits && (joining is not null || !lease.MayBeLost);
+        return lease.Extension(wanted, takesTokens, isDone: holders.Only?.IsDone == true, limits, now) with
         {
             Limit = joining?.Limit ?? holders.Limits.Current,
             MixesLimits = joining?.MixesLimits ?? holders.Limits.AllMix,

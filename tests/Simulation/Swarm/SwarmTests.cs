@@ -226,6 +226,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "28309553 --only Permits,Handoffs,SecondSilo,ThirdSilo,SiloPauses,Shutdowns,LostMessages,RepeatedMessages,"
         + "AnyActivation,FaultsAfterRecovery,SingleRedis,Crowds,HotReaders")]
+    [InlineData(
+        "28402822 --only ProtocolCallers,DirectCallers,Permits,NestedScopes,Revokes,SecondSilo,StoreCuts,DataLoss,"
+        + "CoincidingFaults,SingleRedis")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     [InlineData(
         "25407445 --only HttpCallers,Permits,ThirdSilo,TenantFilter,SiloPauses,LostMessages,StoreTimeouts,SingleRedis")]
