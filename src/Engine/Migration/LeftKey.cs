@@ -36,6 +36,16 @@ public sealed record LeftKey
     /// <summary>How much longer there may be unknown readers that an earlier process admitted. Default: zero.</summary>
     public TimeSpan OtherReadersFor { get; init; }
 
+    /// <summary>Whether those unknown readers include no upgradeable one. Default: false.</summary>
+    public bool LacksOnlyReaders { get; init; }
+
+    /// <summary>The limit of a semaphore. Default: 0, it is unknown.</summary>
+    public int Limit { get; init; }
+
+    /// <summary>The permits of a semaphore that are in use, including those of unknown holders. Default: 0, only
+    /// <see cref="Readers"/> shows them.</summary>
+    public int Permits { get; init; }
+
     /// <summary>The client that caches the lease and receives its recall. It is serialized as the call that acquired
     /// the lease. Default: null, the lease is not cached.</summary>
     [JsonIgnore]

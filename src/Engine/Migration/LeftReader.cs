@@ -33,6 +33,9 @@ public sealed record LeftReader
     /// <summary>Whether the holder is done and lets its lease expire. Default: false.</summary>
     public bool IsDone { get; init; }
 
+    /// <summary>Whether the holder allows other holders to have other limits. Default: false.</summary>
+    public bool MixesLimits { get; init; }
+
     /// <summary>The trace of the holder's acquire. Default: null, it was not recorded.</summary>
     public string? TraceId { get; init; }
 

@@ -17,6 +17,9 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         ConfirmWithin = holders.Only is { Grant.IsProvisional: true } silent ? silent.Deadline - now : null,
         Readers = holders.ShareLease ? [.. holders.Known.Select(holder => Of(holder, now))] : [],
         OtherReadersFor = holders.Unknown?.Deadline - now ?? default,
+        LacksOnlyReaders = holders is { Unknown: not null, LacksOnlyReaders: true },
+        Limit = holders.Limits.Current,
+        Permits = holders.PermitsInUse,
         Keeper = cacheOwner,
         HeldFor = now - lease.GrantedAt,
         TraceId = holders.Only?.TraceId,
@@ -27,8 +30,8 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     public IEnumerable<RequestId> ReaderRequests =>
         Left.Readers.Select(static reader => reader.Request).Where(static request => !request.IsNone);
 
-    /// <summary>The permits of the exported holders.</summary>
-    public int Permits => Left.Readers.Sum(static reader => reader.Lease.Permits);
+    /// <summary>The permits that were in use.</summary>
+    public int Permits => Math.Max(Left.Permits, Left.Readers.Sum(static reader => reader.Lease.Permits));
 
     /// <summary>When the exported lease expires, or null if there is none.</summary>
     public TimeSpan? LeaseUntil => At + Left.Lease?.Left;
@@ -245,10 +248,14 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             isExtended ? lease.Deadline : At + Left.OtherReadersFor,
             hasJournal && Left.MayLackHolders ? holders.Unknown!.Deadline : LongAgo);
         var recorded = holders.Known.ToDictionary(static holder => holder.Lease);
+        var loaded = holders;
         holders.Begin(holders.Mode, holders.Permits.Reserved);
+        holders.Limits.Current = Left.Limit;
+        holders.Permits.Inherit(Math.Max(loaded.Permits.Inherited, Left.Permits));
         if (unknownUntil > At)
         {
             holders.ExpectUnknown(lease, Earlier(lease.Deadline, unknownUntil));
+            holders.LacksOnlyReaders = loaded.LacksOnlyReaders && Left.LacksOnlyReaders;
         }
 
         foreach (var each in Left.Readers)
@@ -282,6 +289,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
             GrantedAt = At - reader.HeldFor,
             Grant = GrantState.ValidUntil(validUntil),
             RecordedUntil = validUntil,
+            MixesLimits = reader.MixesLimits,
         };
         if (reader.ConfirmWithin is { } window)
         {
@@ -309,6 +317,7 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         ConfirmWithin = holder.Grant.IsProvisional ? holder.Deadline - now : null,
         HasShortRecord = holder.Grant.HasShortRecord,
         IsDone = holder.IsDone,
+        MixesLimits = holder.MixesLimits,
         TraceId = holder.TraceId,
         HolderSilo = holder.Silo,
     };

@@ -148,7 +148,8 @@ internal struct PendingRenewals
         var wanted = holders.IsClosedExclusive ? WithoutAcquires(holders.HaveReentered(lease)) : _calls.All;
 
         // A restored lease may have been revoked. A higher counter would make the store refuse its successor's restore.
-        var takesTokens = sharesPermits && (joining is not null || !lease.MayBeLost);
+        var onlyRestores = joining is null && lease is { MayBeLost: true, IsUnclaimed: false };
+        var takesTokens = sharesPermits && !onlyRestores;
         return lease.Extension(wanted, takesTokens, isDone: holders.Only?.IsDone == true, limits, now) with
         {
             Limit = joining?.Limit ?? holders.Limits.Current,

@@ -86,6 +86,22 @@ public class HotReadLockTests
         Assert.Equal(AnswerKind.Granted, _key.Ask(next, rig => rig.Acquire(3, mode: LockMode.Upgradeable)));
     }
 
+    /// <summary>A replica may lack an upgradeable reader, whatever its journal says.</summary>
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void UpgradeableReader_AfterACrashAndAMigration_JoinsIfOnlyPlainReadersAreUnknown(bool failsOver, bool joins)
+    {
+        var second = failsOver ? _key.StartAfterFailover(_key.Store) : _key.Start();
+        _key.Run(second, static rig => rig.Acquire(2));
+        var third = _key.Start();
+        third.Machine.TakeOver(second.Leave(), third.Moment);
+
+        var answer = _key.Ask(third, static rig => rig.Acquire(3, mode: LockMode.Upgradeable));
+
+        Assert.Equal(joins ? AnswerKind.Granted : AnswerKind.Busy, answer);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

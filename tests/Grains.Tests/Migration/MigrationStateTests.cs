@@ -67,6 +67,14 @@ public class MigrationStateTests
         Assert.True(Read(LeftKeyJson.ToBytes(Full with { MayLackHolders = true })).MayLackHolders);
 
     [Fact]
+    public void FactsAboutASharedLease_ComeBackAsTheyWere()
+    {
+        var back = Read(LeftKeyJson.ToBytes(Full with { LacksOnlyReaders = true, Limit = 5, Permits = 3 }));
+
+        Assert.Equal((true, 5, 3), (back.LacksOnlyReaders, back.Limit, back.Permits));
+    }
+
+    [Fact]
     public void Readers_ComeBackAsTheyWere()
     {
         var reader = new LeftReader
@@ -79,6 +87,7 @@ public class MigrationStateTests
             Left = TimeSpan.FromSeconds(2),
             ConfirmWithin = TimeSpan.Zero,
             IsDone = true,
+            MixesLimits = true,
         };
 
         var back = Read(LeftKeyJson.ToBytes(new() { Readers = [reader], OtherReadersFor = TimeSpan.FromSeconds(3) }));

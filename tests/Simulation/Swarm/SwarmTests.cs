@@ -244,6 +244,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "ShortTtls,LongIdleTimes,SecondSilo,WebSilo,SlowFilter,LoadBeforeWrite,SiloPauses,DataLoss,Failovers,"
         + "RepeatedMessages,AnyActivation,StoreTimeouts,CoincidingFaults,SingleRedis,RealScripts")]
     [InlineData("26220122 --only Permits,SecondSilo,ThirdSilo,DataLoss,AnyActivation,SingleRedis,RealScripts,Crowds")]
+    [InlineData(
+        "28420160 --only ProtocolCallers,DirectCallers,Readers,Permits,Handoffs,SecondSilo,ThirdSilo,Shutdowns,"
+        + "DataLoss,LostMessages,CoincidingFaults,RealScripts,Crowds,SharingServices")]
     [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100477 --only {QuorumWithTwoActivations}")]
