@@ -32,6 +32,9 @@ internal static class ReplyTable
             (GoneAtExtension, true, { Kind: LeaseKind.SharedWithJournal }) => Reaction.Forget,
             (OtherLease or NoLease or GoneAtExtension, _, _) => Reaction.Lose,
 
+            // Another lock service that restores its share raises the counter too, so only the restore can tell.
+            (Missing or GoneAtVerification, _, { IsShared: true, MayBeLost: true }) => Reaction.Rewrite,
+
             // A verification fails. A recovered lease that the store has lost stays held and is verified again, because
             // the process that granted it may restore it and release it long before it would have expired.
             (NotVerified, true, { IsUnclaimed: true, IsOnSilo: true, IsShared: true }) => Reaction.Load,

@@ -247,6 +247,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "28420160 --only ProtocolCallers,DirectCallers,Readers,Permits,Handoffs,SecondSilo,ThirdSilo,Shutdowns,"
         + "DataLoss,LostMessages,CoincidingFaults,RealScripts,Crowds,SharingServices")]
+    [InlineData(
+        "28441120 --only HttpCallers,DirectCallers,Permits,MinHold,Caching,ShortTtls,SecondSilo,ThirdSilo,CallerKills,"
+        + "DataLoss,LateMessages,AnyActivation,StoreTimeouts,CoincidingFaults,RealScripts,Crowds,SharingServices")]
     [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100477 --only {QuorumWithTwoActivations}")]
