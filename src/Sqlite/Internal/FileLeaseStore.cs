@@ -14,15 +14,21 @@ internal sealed class FileLeaseStore
 {
     public static readonly TimeSpan UsualTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Guid _process = Guid.NewGuid();
+    private readonly Guid _process;
     private readonly string _path;
     private readonly TimeProvider _time;
     private readonly FileWatchPoller _watches;
     private readonly LeaseFile _file;
-    private readonly FileWriter _writer;
+    private readonly IFileWriter _writer;
 
     /// <exception cref="IOException">The file cannot be used for leases.</exception>
     public FileLeaseStore(string path, TimeProvider time, TimeSpan timeout)
+        : this(path, time, file => new FileWriter(file, new(Guid.NewGuid()), time, timeout))
+    {
+    }
+
+    /// <exception cref="IOException">The file cannot be used for leases.</exception>
+    public FileLeaseStore(string path, TimeProvider time, Func<LeaseFile, IFileWriter> createWriter)
     {
         _path = Path.GetFullPath(path);
         if (TrailingWhiteSpace.Of(_path) is { } end && !Path.Exists(_path) && Path.Exists(_path.TrimEnd()))
@@ -32,9 +38,10 @@ internal sealed class FileLeaseStore
         }
 
         _time = time;
-        _watches = new(_process);
         _file = new(_path, time);
-        _writer = new(_file, _watches, time, timeout);
+        _writer = createWriter(_file);
+        _watches = _writer.Watches;
+        _process = _watches.Process;
     }
 
     /// <summary>The open file, for tests that inspect it while no call is in flight.</summary>
@@ -134,8 +141,7 @@ internal sealed class FileLeaseStore
         var failure = await _writer.ChangeAsync(key, flushes: false, Read).ConfigureAwait(false);
         return failure is null ? state : StoredState.Unanswered(failure);
 
-        void Read(LockRow row, TimeSpan now) =>
-            state = row.Describe(now) with { Journals = _file.Journals.Read(key.Value, row) };
+        void Read(LockRow row, TimeSpan now) => state = _file.Describe(key, row, now);
     }
 
     /// <summary>Checks with a write, as a grant needs one. A full disk still serves reads.</summary>

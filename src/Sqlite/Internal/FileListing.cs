@@ -5,7 +5,7 @@ namespace LockActors.Sqlite;
 
 /// <summary>Enumerates the locks in a lease file, in short transactions, so that other processes can write between
 /// them.</summary>
-internal sealed class FileListing(FileWriter writer) : IStoreListing
+internal sealed class FileListing(IFileWriter writer) : IStoreListing
 {
     private const int RowsAtOnce = 2048;
 

@@ -8,7 +8,8 @@ namespace LockActors.Sqlite;
 /// <remarks>The counter does not show which rows changed, so all watched rows are read again. That happens in slices,
 /// because the same thread writes the changes of all locks.</remarks>
 /// <param name="process">The id of this process in wait queues.</param>
-internal sealed class FileWatchPoller(Guid process)
+/// <param name="time">The clock by which polls are throttled. Default: the system's.</param>
+internal sealed class FileWatchPoller(Guid process, TimeProvider? time = null)
 {
     private const int SliceSize = 128;
 
@@ -17,13 +18,15 @@ internal sealed class FileWatchPoller(Guid process)
     private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<LockKey, FileWatch> _all = new();
-    private readonly PollThrottle _polls = new(TimeProvider.System);
+    private readonly PollThrottle _polls = new(time ?? TimeProvider.System);
 
     /// <summary>Where the next slice begins; null at the start of a pass.</summary>
     private IEnumerator<KeyValuePair<LockKey, FileWatch>>? _pass;
     private long _commits;
     private TimeSpan _changedAt;
     private TimeSpan _polledAt;
+
+    public Guid Process => process;
 
     public FileWatch? Find(LockKey key) => _all.GetValueOrDefault(key);
 

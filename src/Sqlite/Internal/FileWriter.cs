@@ -4,7 +4,7 @@ namespace LockActors.Sqlite;
 
 /// <summary>The single thread through which a process uses the lease file. Concurrent changes share one transaction and
 /// one flush to disk (group commit).</summary>
-internal sealed class FileWriter
+internal sealed class FileWriter : IFileWriter
 {
     private const int MaxBatchSize = 1024;
 
@@ -19,7 +19,6 @@ internal sealed class FileWriter
     private readonly ManualResetEventSlim _signal = new(false, spinCount: 0);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly LeaseFile _file;
-    private readonly FileWatchPoller _watches;
     private readonly TimeProvider _time;
     private readonly TimeSpan _timeout;
     private volatile bool _isClosing;
@@ -32,37 +31,24 @@ internal sealed class FileWriter
     public FileWriter(LeaseFile file, FileWatchPoller watches, TimeProvider time, TimeSpan timeout)
     {
         _file = file;
-        _watches = watches;
+        Watches = watches;
         _time = time;
         _timeout = timeout;
         new Thread(Run) { IsBackground = true, Name = "LockActors file" }.UnsafeStart();
     }
 
+    public FileWatchPoller Watches { get; }
+
     /// <summary>The real monotonic time, which is independent of the clock that leases use.</summary>
     private static TimeSpan RealTime => TimeProvider.System.Monotonic();
 
-    /// <summary>Reads the row of a lock, edits it, and writes it if it changed.</summary>
-    /// <param name="flushes">Whether the change must be durable, because a holder will rely on it.</param>
-    /// <returns>Null after the commit; otherwise the cause of the unknown outcome.</returns>
-    public ValueTask<string?> ChangeAsync(LockKey key, bool flushes, Action<LockRow, TimeSpan> edit) => RunAsync(
-        flushes,
-        (file, now) =>
-        {
-            var row = file.Read(key.Value, now);
-            edit(row, now);
-            if (row.IsChanged)
-            {
-                file.Write(key.Value, row, now);
-            }
-        });
+    public ValueTask<string?> ChangeAsync(LockKey key, bool flushes, Action<LockRow, TimeSpan> edit) =>
+        RunAsync(flushes, (file, now) => file.Change(key, now, edit));
 
-    /// <summary>Reads the file within a transaction.</summary>
-    /// <returns>Null on success; otherwise the cause of the failure.</returns>
     public ValueTask<string?> ReadAsync(Action<LeaseFile, TimeSpan> read) => RunAsync(flushes: false, read);
 
     public void Wake() => _signal.Set();
 
-    /// <summary>Commits the queued changes, and closes the file.</summary>
     public Task CloseAsync()
     {
         _isClosing = true;
@@ -99,7 +85,7 @@ internal sealed class FileWriter
             var failure = batch.Count > 0 ? Commit(batch) : null;
             batch.ForEach(change => change.SetResult(failure));
             batch.Clear();
-            var nextPoll = _watches.Poll(_file, _time.Monotonic(), RealTime);
+            var nextPoll = Watches.Poll(_file, _time.Monotonic(), RealTime);
             if (_changes.IsEmpty && !_isClosing)
             {
                 _signal.Wait(nextPoll);

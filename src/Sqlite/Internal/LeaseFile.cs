@@ -1,4 +1,5 @@
 using System.Text.Json;
+using LockActors.Actors;
 
 namespace LockActors.Sqlite;
 
@@ -143,6 +144,21 @@ internal sealed class LeaseFile : IDisposable
         row.Expire(now);
         return row;
     }
+
+    /// <summary>Reads the row of a lock, edits it, and writes it if it changed.</summary>
+    public void Change(LockKey key, TimeSpan now, Action<LockRow, TimeSpan> edit)
+    {
+        var row = Read(key.Value, now);
+        edit(row, now);
+        if (row.IsChanged)
+        {
+            Write(key.Value, row, now);
+        }
+    }
+
+    /// <summary>The state of a lock with its journals, as a load returns it.</summary>
+    public StoredState Describe(LockKey key, LockRow row, TimeSpan now) =>
+        row.Describe(now) with { Journals = Journals.Read(key.Value, row) };
 
     /// <summary>The keys of the next rows, and whether each had a lease or a waiter when it was written.</summary>
     public List<(string Key, bool IsInUse)> ReadKeys(string after, int rows)

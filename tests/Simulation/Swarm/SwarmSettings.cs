@@ -22,6 +22,7 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
         : Has(Switch.GrainStorage) ? StoreKind.GrainStorage
         : Has(Switch.Redlock) ? StoreKind.Redlock
         : Has(Switch.RealScripts) ? StoreKind.Redis
+        : Has(Switch.LeaseFile) ? StoreKind.LeaseFile
         : StoreKind.ModelOfRedis;
 
     /// <summary>How many writes of the lock a replica or a snapshot lacks.</summary>
@@ -59,7 +60,7 @@ internal sealed record SwarmSettings(int Seed, ImmutableSortedSet<Switch> Switch
     {
         Switch.SecondSilo or Switch.ThirdSilo or Switch.SingleRedis => 0.7,
         Switch.NoStandbys or Switch.SlowFilter or Switch.OwnStore or Switch.FourthSilo or Switch.Crowds => 0.15,
-        Switch.RealScripts or Switch.Redlock or Switch.GrainStorage => 0.1,
+        Switch.RealScripts or Switch.Redlock or Switch.GrainStorage or Switch.LeaseFile => 0.1,
         Switch.HotReaders => 0.07,
         Switch.MixedLimits or Switch.LongLags => 0.35,
         Switch.SharingServices => 0.7,

@@ -135,7 +135,8 @@ internal enum Switch
     HotReaders,
 
     /// <summary>The <see cref="DirectCallers"/> take read locks and permits too, beside those of the cluster. It needs
-    /// <see cref="RealScripts"/>, because no other store of a run has leases of several lock services.</summary>
+    /// <see cref="RealScripts"/> or a <see cref="LeaseFile"/>, because no other store of a run has leases of several
+    /// lock services.</summary>
     SharingServices,
 
     /// <summary>The store is the product's own for a grain storage, such as PostgreSQL. Only silos can use it. It takes
@@ -147,4 +148,8 @@ internal enum Switch
 
     /// <summary>A replica or a snapshot lacks up to eight writes of the lock, instead of one.</summary>
     LongLags,
+
+    /// <summary>The store is the product's own for a lease file. Every other switch for a store takes precedence.
+    /// </summary>
+    LeaseFile,
 }

@@ -113,6 +113,7 @@ internal sealed class World
 
         // Their remaining work must not draw the random numbers of the next run.
         await QuietPool.RunAsync(static () => false);
+        Store.Close();
         return Report;
     }
 

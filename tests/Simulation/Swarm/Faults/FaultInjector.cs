@@ -84,7 +84,7 @@ internal sealed class FaultInjector(World world)
     {
         Switch.MasterCuts or Switch.MasterRestarts => world.Settings.Store == StoreKind.Redlock,
         Switch.DataLoss or Switch.Failovers =>
-            world.Settings.Store is not (StoreKind.Redlock or StoreKind.GrainStorage),
+            world.Settings.Store is not (StoreKind.Redlock or StoreKind.GrainStorage or StoreKind.LeaseFile),
         _ => kind is >= Switch.SiloPauses and < Switch.LateMessages,
     };
 

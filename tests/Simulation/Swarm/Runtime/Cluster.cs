@@ -22,7 +22,7 @@ internal sealed class Cluster(World world) : IDisposable
     public IEnumerable<SiloProcess> Running => Active.Where(static silo => !silo.Node.IsGone);
 
     /// <summary>How many silos have lock grains while none has failed.</summary>
-    public int Hosts => 1 + new[] { Switch.SecondSilo, Switch.ThirdSilo, Switch.FourthSilo }.Count(world.Settings.Has);
+    public int Hosts => 1 + new[] { Switch.SecondSilo, Switch.ThirdSilo, Switch.FourthSilo }.Count(HasSilo);
 
     /// <summary>How long a silo is silent before it is declared dead.</summary>
     public TimeSpan DetectionTime => TimeSpan.FromSeconds(world.Settings.Has(Switch.FastDetection) ? 3 : 15);
@@ -34,7 +34,7 @@ internal sealed class Cluster(World world) : IDisposable
             await AddSiloAsync(hostsLocks: true);
         }
 
-        if (world.Settings.Has(Switch.WebSilo))
+        if (HasSilo(Switch.WebSilo))
         {
             await AddSiloAsync(hostsLocks: false);
         }
@@ -65,6 +65,9 @@ internal sealed class Cluster(World world) : IDisposable
     }
 
     public void Dispose() => Silos.Concat<OrleansProcess>(Clients).ToList().ForEach(static each => each.Dispose());
+
+    /// <summary>On a lease file, a silo refuses to start beside any other.</summary>
+    private bool HasSilo(Switch silo) => world.Settings.Has(silo) && world.Settings.Store != StoreKind.LeaseFile;
 
     private Task AddSiloAsync(bool hostsLocks)
     {

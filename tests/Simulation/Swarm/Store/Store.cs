@@ -26,6 +26,7 @@ internal abstract class Store
         StoreKind.Redis => new ScriptedStore(world, masters: 1),
         StoreKind.Redlock => new ScriptedStore(world, masters: 3),
         StoreKind.GrainStorage => new RowStore(world),
+        StoreKind.LeaseFile => new FileStore(world),
         _ => new ModelStore(world),
     };
 
@@ -39,6 +40,11 @@ internal abstract class Store
     /// <summary>Takes the key as a third-party client does.</summary>
     /// <returns>False if it is held.</returns>
     public abstract bool TakeFromOutside(TimeSpan ttl);
+
+    /// <summary>Frees what the store has outside the process, after the run.</summary>
+    public virtual void Close()
+    {
+    }
 
     protected static bool IsUpgrade(RestoredLease? before, RestoredLease? after) =>
         before is { Lease.IsOfGroup: true } && after?.Lease.IsIn(before.Lease) == true;

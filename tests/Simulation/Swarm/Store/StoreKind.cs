@@ -17,4 +17,7 @@ internal enum StoreKind
 
     /// <inheritdoc cref="Switch.GrainStorage"/>
     GrainStorage,
+
+    /// <inheritdoc cref="Switch.LeaseFile"/>
+    LeaseFile,
 }

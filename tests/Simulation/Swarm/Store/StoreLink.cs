@@ -14,6 +14,9 @@ internal sealed class StoreLink(World world, Node process, ServerAccess server) 
 
     public Node Node => process;
 
+    /// <summary>Whether even a call that has timed out takes effect before the next one.</summary>
+    public bool KeepsOrder { get; init; }
+
     private Simulator Simulator => world.Simulator;
 
     private bool IsBroken => !server.IsOpenTo(process);
@@ -37,6 +40,7 @@ internal sealed class StoreLink(World world, Node process, ServerAccess server) 
             world.Faults.Add(Switch.StoreTimeouts, delay + FailureLatency, process);
         }
 
+        _lastArrival = KeepsOrder ? Simulator.Now + delay : _lastArrival;
         var deadline = Simulator.Now + timeout;
         if (delay > timeout)
         {
