@@ -287,11 +287,8 @@ public sealed partial class LockMachine
         var known = _lease;
         var permits = _holders.PermitsInUse;
         ForgetLease();
-        if (found is not null && IsOwnSharedLease(found))
-        {
-            // The activation that has written the lease may have served a waiter since its last poll here.
-            MarkWaitersRerouted();
-        }
+        // The activation that has changed or ended the lease may have served a waiter since its last poll here.
+        MarkWaitersRerouted();
 
         // The holds of a superseded lease would get its old token. It blocks the key like the lease of another client.
         if (found is not null && !_tokens.IsSuperseded(found))

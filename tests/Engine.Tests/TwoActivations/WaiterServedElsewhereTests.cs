@@ -19,4 +19,21 @@ public sealed class WaiterServedElsewhereTests : GrainAndStandby
 
         Assert.Equal(AnswerKind.Granted, TryAsRival(LockMode.Semaphore));
     }
+
+    [Fact]
+    public void SecondGrant_OnceTheGrainHasFoundItsLeaseEnded_IsStoredOnlyForTheConfirmWindow()
+    {
+        var first = Hold(Grain, Request(1, LockMode.Upgradeable));
+        var waiter = Request(2, LockMode.Upgradeable) with { Wait = TimeSpan.FromSeconds(9), Hold = TimeSpan.Zero };
+        Assert.Equal(AnswerKind.Queued, Acquire(Grain, waiter).Kind);
+        Release(Standby, first, hold: 1);
+        Release(Standby, Hold(Standby, waiter with { Hold = waiter.Wait }), hold: 2);
+
+        Pass(0.5);
+        Key.Run(Grain, static rig => rig.Expire());
+        Assert.True(Grain.Machine.IsHeldBy(waiter.Id));
+        Pass(2 * LockLimits.Default.ConfirmWindow.TotalSeconds);
+
+        Assert.Equal(AnswerKind.Granted, TryAsRival(LockMode.Upgradeable));
+    }
 }
