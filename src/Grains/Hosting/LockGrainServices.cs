@@ -125,11 +125,9 @@ internal sealed class LockGrainServices : IDisposable
     public ClusterFeatures? Features => _manifests is null ? null : ClusterFeatures.Of(_manifests.Current);
 
     /// <summary>Describes the arrival of an acquire, or returns null if its lateness does not matter. At a silo that is
-    /// alone, it matters only for a try-acquire whose caller may be gone, so a wrong clock costs other calls nothing.
-    /// </summary>
-    public CallArrival? ArrivalOf(AcquireCall call) => SharesKeys || (call.Wait == TimeSpan.Zero && MayBeGone(call))
-        ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming())
-        : null;
+    /// alone, it matters only if the caller may be gone, so a wrong clock costs other calls nothing.</summary>
+    public CallArrival? ArrivalOf(AcquireCall call) =>
+        SharesKeys || MayBeGone(call) ? new(Time.UnixMicroseconds(), FollowsPause: IsResuming()) : null;
 
     /// <summary>Records the refusal of a try-acquire, which the engine does not remember because its caller may try
     /// again with the same id.</summary>
@@ -187,9 +185,11 @@ internal sealed class LockGrainServices : IDisposable
 
     public void Dispose() => Table.Dispose();
 
-    /// <summary>Whether a try-acquire is a late copy of a call that was refused, or comes over HTTP after a pause, in
-    /// which its caller may have failed to cancel it.</summary>
-    private bool MayBeGone(AcquireCall call) => (call.ProxyAskedAt != 0 && IsResuming())
-        || (new CallArrival(Time.UnixMicroseconds(), FollowsPause: false).IsOverdue(call)
-            && _refusedTries.Contains((call.RequestId, call.FirstAskedAt)));
+    /// <summary>Whether a call is a late copy of a try-acquire that was refused, or has waited for a pause of this
+    /// silo, in which its caller may have failed to cancel it. An HTTP request does not show how long it has waited in
+    /// its socket.</summary>
+    private bool MayBeGone(AcquireCall call) =>
+        new CallArrival(Time.UnixMicroseconds(), FollowsPause: false).IsOverdue(call)
+            ? IsResuming() || (call.Wait.Ticks == 0 && _refusedTries.Contains((call.RequestId, call.FirstAskedAt)))
+            : call is { Wait.Ticks: 0, ProxyAskedAt: not 0 } && IsResuming();
 }

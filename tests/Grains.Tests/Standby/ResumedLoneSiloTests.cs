@@ -3,7 +3,7 @@ using static LockActors.Grains.Tests.TwoActivationsRig;
 
 namespace LockActors.Grains.Tests;
 
-/// <summary>The only silo resumes from a pause, and runs the HTTP requests that have waited in its sockets.</summary>
+/// <summary>The only silo resumes from a pause, and runs the requests that have waited in its sockets.</summary>
 public sealed class ResumedLoneSiloTests
 {
     public static TheoryData<bool, LockMode> Cases => new()
@@ -21,6 +21,23 @@ public sealed class ResumedLoneSiloTests
         using var rig = new TwoActivationsRig(members: 1, isDurable);
         rig.Pause();
         await rig.Service.ReleaseAsync(Key, (await TryAsync(rig, mode)).Grant!.LeaseId);
+
+        await rig.ResumeAsync();
+        rig.PassConfirmWindow();
+
+        Assert.Equal(LockOutcome.Granted, (await TryAsync(rig)).Outcome);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(true, 3)]
+    [InlineData(false, 3)]
+    public async Task Acquire_OfAnOrleansClientThatHasLeft_BlocksOnlyForTheConfirmWindow(bool isDurable, int wait)
+    {
+        using var rig = new TwoActivationsRig(members: 1, isDurable);
+        var request = new LockRequest { Id = RequestId.New(), Wait = TimeSpan.FromSeconds(wait) };
+        rig.Pause();
+        await rig.Service.ReleaseAsync(Key, (await rig.Service.AcquireAsync(Key, request).Soon()).Grant!.LeaseId);
 
         await rig.ResumeAsync();
         rig.PassConfirmWindow();
