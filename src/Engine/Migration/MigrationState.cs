@@ -64,17 +64,20 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
     /// <summary>Whether another activation may have restored the exported shared lease after a data loss, under its own
     /// id. If it had claimed the lease instead, the fencing counter would be higher.</summary>
     public bool MayBeRestoredAs(LeaseId adopted, FencingToken fence, TimeSpan now) =>
-        IsRenamedTo(adopted, now) && (MayBeLost || fence < Left.Fence);
+        !Left.IsRecovered && adopted.IsOfGroup && (MayBeLost || fence < Left.Fence)
+        && LeaseAt(now) is { Lease: var exported } && exported != adopted && exported.IsSameGroup(adopted);
 
     /// <inheritdoc cref="Lease.HasUndone"/>
     public bool HasUndone(RestoredLease found) => Left is { IsRecovered: false, Lease.Lease: var shared }
         && found.IsUpgradeOf(shared) && found.Token <= Left.Fence;
 
-    /// <summary>Whether the store has the exported lease under another id, with less time or without one of its
-    /// holders, and no data loss is known. Another activation or a slow migration may be the cause, or a loss that has
-    /// yet to be noticed.</summary>
-    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) => !MayBeLost && Array.Exists(loaded, found =>
-        IsRenamedTo(found.Lease, now) || LacksRenewal(found, now) || LacksHold(found) || LacksHolder(found, now));
+    /// <summary>Whether the store lacks the id of the exported shared lease, or has any exported lease with less time
+    /// or without one of its holders, and no data loss is known. Another activation or a slow migration may be the
+    /// cause, or a loss that has yet to be noticed.</summary>
+    public bool IsContradictedBy(RestoredLease[] loaded, TimeSpan now) => !MayBeLost
+        && (Array.Find(loaded, each => each.Lease == Left.Lease?.Lease) is { } found
+            ? LacksRenewal(found, now) || LacksHold(found) || LacksHolder(found, now)
+            : !Left.IsRecovered && LeaseAt(now) is { Lease.IsOfGroup: true });
 
     /// <summary>Whether the journal of the exported shared lease lacks a confirmed holder, or its last renewal.
     /// </summary>
@@ -203,18 +206,15 @@ internal sealed record MigrationState(LeftKey Left, TimeSpan At)
         !Left.IsRecovered && found.Token < exported.Token
         && (!exported.IsUpgradeOf(found.Lease) || Left is { MayLackHolders: false, Readers.Count: 0 });
 
-    private bool IsRenamedTo(LeaseId id, TimeSpan now) => !Left.IsRecovered && id.IsOfGroup
-        && LeaseAt(now) is { Lease: var exported } && exported != id && exported.IsSameGroup(id);
-
     /// <summary>An exported time includes the drift margin and the duration of the migration, so a stored one is always
     /// a little shorter.</summary>
     private static bool IsShort(TimeSpan stored, TimeSpan exported) => stored < exported * 9 / 10;
 
     private bool LacksRenewal(RestoredLease found, TimeSpan now) =>
-        LeaseAt(now) is { } exported && exported.Lease == found.Lease && IsShort(found.Left, exported.Left);
+        LeaseAt(now) is { } exported && IsShort(found.Left, exported.Left);
 
-    private bool LacksHold(RestoredLease found) => found.Lease == Left.Lease?.Lease
-        && ScopeJournal.Read(found) is { } journal && !Left.Holds.All(journal.ContainsKey);
+    private bool LacksHold(RestoredLease found) =>
+        ScopeJournal.Read(found) is { } journal && !Left.Holds.All(journal.ContainsKey);
 
     /// <summary>Adds the details that the journal lacks to the loaded holders. The journal has the whole TTL of an
     /// unconfirmed grant, but that grant must still expire with its confirm window.</summary>

@@ -144,6 +144,26 @@ public sealed class MigrationDuringDataLossTests : GrainAndStandby
         Assert.Equal(probes, next.Machine.IsContradictedBy([Key.Store.Load(Key.Now).Lease!]));
     }
 
+    /// <summary>Another lock service that has restored its share has raised the fencing counter, which then looks as if
+    /// the migrated lease had ended.</summary>
+    [Theory]
+    [InlineData(LockMode.Shared, true)]
+    [InlineData(LockMode.Semaphore, true)]
+    [InlineData(LockMode.Semaphore, false)]
+    public void FirstLoad_ThatLacksTheSharedLease_NeedsAProbe(LockMode mode, bool isOtherShareHeld)
+    {
+        Hold(Grain, Request(1, mode));
+        var otherShare = Key.Store.Load(Key.Now).Lease! with
+        {
+            Lease = Some.Lease(7).NewGroup(service: 2, mode == LockMode.Semaphore),
+        };
+        var next = Key.Start();
+
+        next.Machine.TakeOver(Grain.Leave(), next.Moment);
+
+        Assert.True(next.Machine.IsContradictedBy(isOtherShareHeld ? [otherShare] : []));
+    }
+
     /// <summary>Without the probe, the lease could expire here before the loss is noticed.</summary>
     [Theory]
     [InlineData(LockMode.Exclusive, 0.6, true)]
