@@ -57,6 +57,23 @@ public sealed class RenewalDuringLoadTests : GrainAndStandby
         Assert.Equal([AnswerKind.Lost, AnswerKind.Renewed], answers.Select(static answer => answer.Kind));
     }
 
+    [Fact]
+    public void Renewal_ThatWaitsForAnUpgradeInFlight_Succeeds()
+    {
+        var reader = Hold(Standby, Request(1, LockMode.Upgradeable));
+        Pass(28);
+        Standby.Acquire(Upgrade(reader));
+        Assert.Equal(StoreVerb.Replace, Standby.Effect.Verb);
+        Renew(Grain, reader);
+        Standby.Renew(reader);
+        var renewal = Standby.LastCall;
+        Pass(4);
+
+        var answers = Key.Run(Standby, rig => [.. rig.Expire(), .. rig.AnswerFrom(Key.Store)]);
+
+        Assert.Equal(AnswerKind.Renewed, Assert.Single(answers, answer => answer.Call.Value == renewal).Kind);
+    }
+
     [Theory]
     [InlineData(LockMode.Shared)]
     [InlineData(LockMode.Semaphore)]

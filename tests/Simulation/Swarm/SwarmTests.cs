@@ -229,6 +229,10 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "28402822 --only ProtocolCallers,DirectCallers,Permits,NestedScopes,Revokes,SecondSilo,StoreCuts,DataLoss,"
         + "CoincidingFaults,SingleRedis")]
+    [InlineData(
+        "29003283 --only HttpCallers,DirectCallers,Permits,SavedLocks,Queries,ShortTtls,SecondSilo,ThirdSilo,SiloKills,"
+        + "StoreStalls,LostMessages,AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery,SingleRedis,"
+        + "Crowds")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     [InlineData(
         "25407445 --only HttpCallers,Permits,ThirdSilo,TenantFilter,SiloPauses,LostMessages,StoreTimeouts,SingleRedis")]
