@@ -34,7 +34,7 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
     private readonly GrainStorageClient _calls;
 
     /// <summary>Expired leases are cleared one at a time, so that a burst of them delays no renewal.</summary>
-    private Task _lastClear = Task.CompletedTask;
+    private readonly SemaphoreSlim _clearing = new(1);
 
     public GrainStorageLeaseStore(
         IGrainStorage storage,
@@ -189,15 +189,14 @@ internal sealed class GrainStorageLeaseStore : ILeaseStore, ILeaseStoreHealth, I
             await Task.Delay(TimeSpan.FromMilliseconds(Milliseconds(left)), _time).ConfigureAwait(false);
         }
 
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Interlocked.Exchange(ref _lastClear, done.Task).ConfigureAwait(false);
+        await _clearing.WaitAsync().ConfigureAwait(false);
         try
         {
             await _calls.WriteAsync(key, "release", new() { Fence = seen.Row.Fence }, seen).ConfigureAwait(false);
         }
         finally
         {
-            done.SetResult();
+            _clearing.Release();
         }
     }
 
