@@ -186,10 +186,16 @@ internal sealed class LockGrainServices : IDisposable
     public void Dispose() => Table.Dispose();
 
     /// <summary>Whether a call is a late copy of a try-acquire that was refused, or has waited for a pause of this
-    /// silo, in which its caller may have failed to cancel it. An HTTP request does not show how long it has waited in
-    /// its socket.</summary>
-    private bool MayBeGone(AcquireCall call) =>
-        new CallArrival(Time.UnixMicroseconds(), FollowsPause: false).IsOverdue(call)
-            ? IsResuming() || (call.Wait.Ticks == 0 && _refusedTries.Contains((call.RequestId, call.FirstAskedAt)))
-            : call is { Wait.Ticks: 0, ProxyAskedAt: not 0 } && IsResuming();
+    /// silo, in which its caller may have failed to cancel it. Over HTTP, only try-acquires count. The server notices
+    /// the disconnect of a waiter, and a caller without a lock client does not ask again for a grant that has expired.
+    /// </summary>
+    private bool MayBeGone(AcquireCall call)
+    {
+        var isTry = call.Wait == TimeSpan.Zero;
+        return (IsResuming() && (call.ProxyAskedAt == 0 ? IsLate(call) : isTry))
+            || (isTry && IsLate(call) && _refusedTries.Contains((call.RequestId, call.FirstAskedAt)));
+    }
+
+    private bool IsLate(AcquireCall call) =>
+        new CallArrival(Time.UnixMicroseconds(), FollowsPause: false).IsOverdue(call);
 }

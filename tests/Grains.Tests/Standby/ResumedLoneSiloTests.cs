@@ -1,3 +1,4 @@
+using LockActors.Contracts;
 using LockActors.TestKit;
 using static LockActors.Grains.Tests.TwoActivationsRig;
 
@@ -57,6 +58,21 @@ public sealed class ResumedLoneSiloTests
 
         Assert.Equal((true, LockRequest.DefaultTtl), (grant.Confirmed, grant.ValidFor));
         Assert.Equal(LockOutcome.Busy, (await TryAsync(rig)).Outcome);
+    }
+
+    /// <summary>Its server notices a disconnect, and a second pause would end a provisional grant.</summary>
+    [Fact]
+    public async Task Acquire_OverHttpThatWaitsAndIsLate_NeedsNoConfirmation()
+    {
+        using var rig = new TwoActivationsRig(members: 1);
+        rig.StayResuming();
+        rig.InTransit = static call => call with { ProxyAskedAt = call.ProxyAskedAt - 3_000_000 };
+        var request = new LockRequest { Id = RequestId.New(), Wait = TimeSpan.FromSeconds(9), OutlivesCall = true };
+
+        var reply = await rig.Service.AcquireAsync(Key, request).Soon();
+
+        Assert.True(reply.Grant!.Confirmed);
+        Assert.DoesNotContain(nameof(ILockGrain.ConfirmAsync), rig.Calls);
     }
 
     private static Task<AcquireReply> TryAsync(TwoActivationsRig rig, LockMode mode = LockMode.Exclusive) =>
