@@ -264,6 +264,7 @@ public sealed partial class LockMachine
     {
         var holder = _holders.Only!;
         var (reentries, hadRenewal) = _renewals.OnLeaseEndedElsewhere(holder, _decision);
+        MarkWaitersRerouted();
 
         // A holder that still renews has lost its lock, and that is reported here.
         RemoveHolder(holder, EndReason.Lost, isReportedElsewhere: !hadRenewal);

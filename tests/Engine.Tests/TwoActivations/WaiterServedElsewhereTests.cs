@@ -20,10 +20,12 @@ public sealed class WaiterServedElsewhereTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, TryAsRival(LockMode.Semaphore));
     }
 
-    [Fact]
-    public void SecondGrant_OnceTheGrainHasFoundItsLeaseEnded_IsStoredOnlyForTheConfirmWindow()
+    [Theory]
+    [InlineData(LockMode.Upgradeable)]
+    [InlineData(LockMode.Exclusive)]
+    public void SecondGrant_OnceTheGrainHasFoundItsLeaseEnded_IsStoredOnlyForTheConfirmWindow(LockMode mode)
     {
-        var first = Hold(Grain, Request(1, LockMode.Upgradeable));
+        var first = Hold(Grain, Request(1, mode));
         var waiter = Request(2, LockMode.Upgradeable) with { Wait = TimeSpan.FromSeconds(9), Hold = TimeSpan.Zero };
         Assert.Equal(AnswerKind.Queued, Acquire(Grain, waiter).Kind);
         Release(Standby, first, hold: 1);

@@ -27,7 +27,8 @@ internal abstract class Caller(World world, CallerKind kind, Node node, string n
     /// <summary>Whether it takes read locks and permits. If the store has only one lease, they are left to the cluster.
     /// </summary>
     public bool MayShare => kind != CallerKind.Direct
-        || (world.Settings.Has(Switch.SharingServices) && world.Settings.Store is StoreKind.Redis or StoreKind.LeaseFile);
+        || (world.Settings.Has(Switch.SharingServices)
+            && world.Settings.Store is StoreKind.Redis or StoreKind.LeaseFile);
 
     public bool HasHandles => kind != CallerKind.Protocol;
 
