@@ -13,7 +13,6 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
     private static readonly TimeSpan UndoTimeout = TimeSpan.FromSeconds(5);
 
     private AcquireSchedule _schedule;
-    private bool _hasPolledAtTimeout;
 
     protected ILockService Service => service;
 
@@ -197,9 +196,8 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         var now = time.Monotonic();
         switch (reply.Outcome)
         {
-            case LockOutcome.Queued when reply.AwaitsStore && _schedule.IsOver(now) && !_hasPolledAtTimeout:
+            case LockOutcome.Queued when reply.AwaitsStore && _schedule.IsHoldOver(now) && _schedule.HasWaited:
                 // The store may have failed since this reply, and a failure is not pushed.
-                _hasPolledAtTimeout = true;
                 return TimeSpan.Zero;
             case LockOutcome.Queued:
                 return _schedule.IsHoldOver(now) ? null : PollsAtOnce ? TimeSpan.Zero : _schedule.PauseAfterQueued(now);

@@ -49,9 +49,8 @@ public sealed class StoreFailureAfterLastPollTests : IAsyncLifetime
     [Fact]
     public async Task Reader_BehindAWriteThatFails_IsUnavailable()
     {
-        var waiting = await WaitForTheStoreAsync();
-        _store.Fail();
-        await Poll.UntilAsync(() => Table.HasStoreFailed, "the failure", Patience);
+        var waiting = await WaitForTheStoreAsync(new() { Id = RequestId.New(), Wait = Wait });
+        await FailStoreAsync();
 
         _clientClock.Advance(Wait);
 
@@ -59,10 +58,24 @@ public sealed class StoreFailureAfterLastPollTests : IAsyncLifetime
         Assert.Equal((LockOutcome.Unavailable, StalledStore.Cause), (reply.Outcome, reply.Cause));
     }
 
+    /// <summary>The caller of an HTTP server gives up after its last long poll, and needs the cause in that reply.
+    /// </summary>
+    [Fact]
+    public async Task LongPoll_BehindAWriteThatFails_EndsWithTheCause()
+    {
+        var waiting = await WaitForTheStoreAsync(new() { Id = RequestId.New(), Wait = 9 * Wait, Hold = Wait });
+        await FailStoreAsync();
+
+        _clientClock.Advance(Wait);
+
+        var reply = await waiting.WaitAsync(Patience);
+        Assert.Equal((LockOutcome.Queued, StalledStore.Cause), (reply.Outcome, reply.Cause));
+    }
+
     [Fact]
     public async Task Reader_BehindAWriteThatIsOnlySlow_TimesOut()
     {
-        var waiting = await WaitForTheStoreAsync();
+        var waiting = await WaitForTheStoreAsync(new() { Id = RequestId.New(), Wait = Wait });
 
         _clientClock.Advance(Wait);
 
@@ -84,17 +97,22 @@ public sealed class StoreFailureAfterLastPollTests : IAsyncLifetime
 
     /// <returns>The acquire of a reader that waits for a pushed grant, while another reader's lease is written.
     /// </returns>
-    private async Task<Task<AcquireReply>> WaitForTheStoreAsync()
+    private async Task<Task<AcquireReply>> WaitForTheStoreAsync(LockRequest request)
     {
         _store.Stall();
         _ = _service.AcquireAsync("k", new() { Id = RequestId.New(), Mode = LockMode.Shared }).AsTask();
         await Poll.UntilAsync(() => _store.Stalled == 1, "the write", Patience);
-        var request = new LockRequest { Id = RequestId.New(), Mode = LockMode.Shared, Wait = Wait };
-        var waiting = _service.AcquireAsync("k", request).AsTask();
+        var waiting = _service.AcquireAsync("k", request with { Mode = LockMode.Shared }).AsTask();
         await Poll.UntilAsync(() => Table.Get("k").Read(it => it.IsQueued(request.Id)), "the request", Patience);
         _siloClock.Advance(0.1);
         await Poll.UntilAsync(() => Queued == 2, "the call with the observer", Patience);
         return waiting;
+    }
+
+    private Task FailStoreAsync()
+    {
+        _store.Fail();
+        return Poll.UntilAsync(() => !Table.Get("k").Read(static it => it.IsChanging), "the failure", Patience);
     }
 
     private async Task CountQueuedAsync(IIncomingGrainCallContext call)
