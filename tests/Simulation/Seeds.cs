@@ -14,6 +14,10 @@ internal readonly record struct Seeds(int First, int Last)
     /// <summary>Whether they are too few to require that their runs have reached every situation.</summary>
     public bool AreFew => Count < 10;
 
+    /// <summary>Whether their runs may miss a situation that only one run in 25 has. The suite's ranges, which begin
+    /// near the first seed of a simulation, are known to reach it.</summary>
+    public bool MayMissRareCases => Count < 500 && First % 1_000_000 > 1_000;
+
     /// <summary>The range that the environment asks for, or another one.</summary>
     public static Seeds AskedForOr(string range) => Parse(Environment.GetEnvironmentVariable(Variable) ?? range);
 

@@ -44,6 +44,7 @@ public class SimulationTests(SimulationProcess process, ITestOutputHelper output
     [InlineData("402004852")]
     [InlineData("402201695")]
     [InlineData("402400326")]
+    [InlineData("402643461-402643480")]
     [InlineData("402805197")]
     [InlineData("402950636")]
     [InlineData("403000001-403000050")]

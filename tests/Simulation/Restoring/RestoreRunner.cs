@@ -24,7 +24,7 @@ internal static class RestoreRunner
         Console.WriteLine(
             $"{seeds.Count} runs, {failures} failed, {grants:N0} grants, {losses:N0} data losses, "
             + $"{prolonged:N0} with a prolonged grace period");
-        var didEnough = grants > 10 * seeds.Count && prolonged > 0 && prolonged < losses;
+        var didEnough = grants > 10 * seeds.Count && (prolonged > 0 || seeds.MayMissRareCases) && prolonged < losses;
         return failures == 0 && (didEnough || seeds.AreFew) ? 0 : 1;
     }
 }
