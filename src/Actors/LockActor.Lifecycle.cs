@@ -14,6 +14,9 @@ public sealed partial class LockActor
     /// so it must not be evicted.</summary>
     private bool _hasServed;
 
+    /// <summary>Whether a grain has loaded the key for its first call, and the key has not been free since.</summary>
+    private bool _isPreloaded;
+
     /// <summary>How long a stopping actor waits for the lease store to remove released leases.</summary>
     private static readonly TimeSpan LongestDrain = TimeSpan.FromSeconds(2);
 
@@ -102,7 +105,24 @@ public sealed partial class LockActor
 
         var soonest = _table.Time.Monotonic() + MinIdleTime;
         _isEvictable = true;
-        _table.ScheduleEviction(this, due > soonest ? due : soonest);
+        if (!_isPreloaded || !_table.TryKeepForFirstCall(this, soonest))
+        {
+            _table.ScheduleEviction(this, due > soonest ? due : soonest);
+        }
+
+        _isPreloaded = false;
+    }
+
+    /// <summary>Loads the key while its grain is activated. The call that has caused the activation is still to come.
+    /// </summary>
+    internal Task PreloadAsync()
+    {
+        lock (_turn)
+        {
+            _isPreloaded = true;
+        }
+
+        return LoadAsync();
     }
 
     /// <summary>Restores the migration state of the key's previous actor. A standby's call or a batched renewal does

@@ -66,7 +66,7 @@ internal sealed class LockGrain(IGrainContext context, LockGrainServices service
         {
             // If the store does not answer now, the first call loads again. Until a load succeeds, calls are answered
             // with Unavailable.
-            await Silo.Table.Get(Key, this).LoadAsync();
+            await Silo.Table.Get(Key, this).PreloadAsync();
         }
 
         if (cancellationToken.IsCancellationRequested)
