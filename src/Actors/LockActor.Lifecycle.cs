@@ -104,8 +104,9 @@ public sealed partial class LockActor
         }
 
         var soonest = _table.Time.Monotonic() + MinIdleTime;
+        var hasGrainJustRead = _isPreloaded || (due < soonest && _activation is not null);
         _isEvictable = true;
-        if (!_isPreloaded || !_table.TryKeepForFirstCall(this, soonest))
+        if (!hasGrainJustRead || !_table.TryKeepUntil(this, soonest))
         {
             _table.ScheduleEviction(this, due > soonest ? due : soonest);
         }

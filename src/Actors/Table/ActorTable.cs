@@ -10,7 +10,7 @@ namespace LockActors.Actors;
 /// creates, wakes, evicts and replaces actors, and keeps the state that must outlive them. Thread-safe.</summary>
 internal sealed class ActorTable : IDisposable
 {
-    private const int MaxPreloadedActors = 10_000;
+    private const int MaxJustRead = 10_000;
 
     /// <summary>The time after a silence within which callers return from the standbys.</summary>
     private static readonly TimeSpan CallersReturnWithin = TimeSpan.FromSeconds(2);
@@ -25,10 +25,10 @@ internal sealed class ActorTable : IDisposable
     /// that are used in rotation would all lose their actors as soon as they outnumber the limit.</summary>
     private readonly IdleActorEvictor _recurring;
 
-    /// <summary>Has the actors that a grain has loaded before its first call, and evicts them only by time. They have
-    /// the least to remember, so new ones would displace them first, and Orleans would have to forward that call.
-    /// </summary>
-    private readonly IdleActorEvictor _preloaded;
+    /// <summary>Has the actors of grains that have just read their free keys, and evicts them only by time. They have
+    /// the least to remember, so new ones would displace them at once, and Orleans would forward their next calls
+    /// until those fail.</summary>
+    private readonly IdleActorEvictor _justRead;
     private readonly LeaseRestorer _restorer;
     private readonly LeaseRefresher _refresher;
     private readonly FenceFloor _fence = new();
@@ -70,7 +70,7 @@ internal sealed class ActorTable : IDisposable
         RecentOutcomes = new(memory);
         _evictor = new IdleActorEvictor(time, Retire);
         _recurring = new IdleActorEvictor(time, Retire);
-        _preloaded = new IdleActorEvictor(time, Retire);
+        _justRead = new IdleActorEvictor(time, Retire);
     }
 
     public LockLimits Limits { get; }
@@ -341,7 +341,7 @@ internal sealed class ActorTable : IDisposable
         MigratedLeases.Dispose();
         _evictor.Dispose();
         _recurring.Dispose();
-        _preloaded.Dispose();
+        _justRead.Dispose();
         _deadlines.Dispose();
     }
 
@@ -364,8 +364,7 @@ internal sealed class ActorTable : IDisposable
 
     /// <summary>Like <see cref="ScheduleEviction"/>, but no other actor displaces this one before that time.</summary>
     /// <returns>False if too many actors have that protection already.</returns>
-    public bool TryKeepForFirstCall(LockActor actor, TimeSpan until) =>
-        _preloaded.TryAdd(actor, until, MaxPreloadedActors);
+    public bool TryKeepUntil(LockActor actor, TimeSpan until) => _justRead.TryAdd(actor, until, MaxJustRead);
 
     /// <summary>Replaces an actor that violated an invariant with a new one. The broken actor calls this within its
     /// turn, for which no other actor's turn waits.</summary>
