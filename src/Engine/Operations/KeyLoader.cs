@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace LockActors.Engine;
 
 /// <summary>Tracks the loads of a key from the lease store: the first one, which restores its state, and the calls that
@@ -12,6 +14,7 @@ internal struct KeyLoader(bool mayWriteFirst)
     public CallsAwaitingStore<LoadRequest> Requests;
 
     private FencingToken _fenceWhenFree;
+    private StrongBox<StaleLeases.Entry>? _unremoved;
 
     /// <summary>The state of the previous activation, until the first load has completed.</summary>
     public MigrationState? Migration { get; private set; }
@@ -24,6 +27,14 @@ internal struct KeyLoader(bool mayWriteFirst)
 
     /// <summary>The store call whose refusal the next load is to explain, or none.</summary>
     public StoreCallPurpose Refused { get; private set; }
+
+    /// <summary>The ended lease that the refused call was to remove or replace, if the store may still list its holders
+    /// under another id or epoch.</summary>
+    public StaleLeases.Entry? Unremoved
+    {
+        readonly get => _unremoved?.Value;
+        set => _unremoved = value is { } entry ? new(entry) : null;
+    }
 
     /// <summary>Whether the first load is needed: a request waits for it, or an earlier lease may have to be removed.
     /// </summary>
@@ -58,6 +69,7 @@ internal struct KeyLoader(bool mayWriteFirst)
     {
         var refused = Refused;
         Refused = StoreCallPurpose.None;
+        _unremoved = null;
         return refused;
     }
 

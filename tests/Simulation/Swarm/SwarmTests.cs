@@ -234,6 +234,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "StoreStalls,LostMessages,AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery,SingleRedis,"
         + "Crowds")]
     [InlineData("28664534 --only Permits,SecondSilo,StoreCuts,SingleRedis")]
+    [InlineData(
+        "28684127 --only GrainCallers,HttpCallers,Permits,MinHold,SavedLocks,ShortTtls,SecondSilo,ThirdSilo,WebSilo,"
+        + "TenantFilter,LoadShedding,LateMessages,LostMessages,AnyActivation,StoreTimeouts,SingleRedis")]
     [InlineData("28159446 --only Queries,ThirdSilo,SiloPauses,AnyActivation,StoreTimeouts")]
     [InlineData(
         "25407445 --only HttpCallers,Permits,ThirdSilo,TenantFilter,SiloPauses,LostMessages,StoreTimeouts,SingleRedis")]
