@@ -72,6 +72,35 @@ public sealed class UndoneUpgradeTests
         Assert.True(_key.Store.LeaseAt(_key.Now).IsNone);
     }
 
+    [Fact]
+    public void Release_WhoseRemovalMeetsTheReadLockAndWhoseLoadFails_IsRetried()
+    {
+        var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals: true);
+        grain.Release(reader.Lease);
+        grain.AnswerFrom(_key.Store);
+        Assert.Equal(StoreVerb.Load, grain.Effect.Verb);
+
+        var released = Assert.Single(grain.Failed(), static answer => answer.Kind == AnswerKind.Released);
+        _key.Now += TimeSpan.FromSeconds(2);
+        _key.Run(grain, static rig => rig.Expire());
+
+        Assert.Equal((true, true), (released.AwaitsStore, _key.Store.LeaseAt(_key.Now).IsNone));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public void Release_WhoseReplacementMeetsTheReadLock_FreesTheLock(int wait)
+    {
+        var (grain, reader) = RecoverUpgradeThatIsThenUndone(hasJournals: true);
+        grain.Acquire(4, wait: wait);
+        grain.Release(reader.Lease);
+
+        _key.Run(grain, rig => rig.AnswerFrom(_key.Store));
+
+        Assert.False(_key.Store.LeaseAt(_key.Now).IsOfGroup);
+    }
+
     private (Rig Grain, Answer Reader) RecoverUpgradeThatIsThenUndone(bool hasJournals)
     {
         var standby = _key.Start(hasJournals);
