@@ -19,6 +19,20 @@ public readonly record struct EndedRequest(RequestId Request, LeaseId Lease, End
     /// <summary>Whether it was an upgrade, which has no hold of its own at any activation.</summary>
     internal bool WasUpgrade { get; init; }
 
+    /// <summary>Whether it was a waiter that <see cref="LockRequest.AlwaysConfirms"/>.</summary>
+    internal bool AlwaysConfirms { get; init; }
+
+    /// <summary>Whether a cancellation that arrives after a waiter has left the queue replaces this outcome.</summary>
+    /// <param name="cancellation">Why the request is cancelled.</param>
+    /// <param name="mayBeStored">Whether a failed write may yet reach the store.</param>
+    internal bool IsSupersededBy(CancelReason cancellation, bool mayBeStored) => (this, cancellation) switch
+    {
+        ({ WasUpgrade: true }, _) or (_, CancelReason.ProxyTimeout) => false,
+        ({ AlwaysConfirms: true }, _) => true,
+        ({ Reason: EndReason.TimedOut }, CancelReason.Cancelled) => mayBeStored,
+        _ => false,
+    };
+
     /// <summary>Returns this outcome for a lease that has turned out to go on.</summary>
     internal EndedRequest Reopen(LeaseId lease) =>
         Lease == lease ? this with { Lease = default, RemainingLease = lease } : this;

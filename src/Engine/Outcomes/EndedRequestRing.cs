@@ -68,13 +68,12 @@ internal struct EndedRequestRing()
         }
     }
 
-    /// <summary>Remembers an acquire that has timed out as cancelled.</summary>
-    public readonly void CancelIfTimedOut(RequestId request)
+    /// <summary>Remembers a request that has ended as cancelled.</summary>
+    public readonly void MarkCancelled(RequestId request)
     {
         foreach (ref var entry in _entries.AsSpan())
         {
-            var matches = entry.Request == request && entry is { Reason: EndReason.TimedOut, WasUpgrade: false };
-            entry = matches ? entry with { Reason = EndReason.Cancelled } : entry;
+            entry = entry.Request == request ? entry with { Reason = EndReason.Cancelled } : entry;
         }
     }
 

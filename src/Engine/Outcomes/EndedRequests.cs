@@ -103,8 +103,8 @@ internal sealed class EndedRequests
         _ring.Forget(lease);
     }
 
-    /// <inheritdoc cref="EndedRequestRing.CancelIfTimedOut"/>
-    public void CancelIfTimedOut(RequestId request) => _ring.CancelIfTimedOut(request);
+    /// <inheritdoc cref="EndedRequestRing.MarkCancelled"/>
+    public void MarkCancelled(RequestId request) => _ring.MarkCancelled(request);
 
     /// <summary>Forgets the expiries of a shared lease's holders. The outcomes of their requests stay.</summary>
     public void ReopenExpiredHoldersOf(LeaseId group) => _ring.ForgetExpiredIn(group);

@@ -6,6 +6,8 @@ namespace LockActors.Engine.Tests;
 /// id, so the grain cannot remove it when the waiter leaves.</summary>
 public sealed class TimedOutWaiterTests : GrainAndStandby
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
     [Theory]
     [InlineData(LockMode.Shared, true)]
     [InlineData(LockMode.Shared, false)]
@@ -53,6 +55,36 @@ public sealed class TimedOutWaiterTests : GrainAndStandby
         Release(Standby, Hold(Standby, waiting), 1);
 
         Key.Run(Grain, static rig => rig.Placed());
+
+        Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(4)).Kind);
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    [InlineData(20, true)]
+    [InlineData(20, false)]
+    public void Permit_WhoseCallerGivesUpAfterItHasLeftTheQueue_KeepsNoWriterOut(int wait, bool isTimeout)
+    {
+        var writer = Hold(Grain, Request(3));
+        var patient = new LockRequest { Id = Some.Request(1), Mode = LockMode.Semaphore, Limit = 2 };
+        Key.Run(Grain, rig => rig.Acquire(patient with { Wait = Patience, Hold = Patience }));
+        Acquire(Grain, Request(2, LockMode.Semaphore) with { Wait = TimeSpan.FromSeconds(wait), Hold = TimeSpan.Zero });
+        Grain.Release(writer);
+        Key.Store.Apply(Grain.Effect with { Journal = Grain.Effect.Batch!.Journal }, Key.Now);
+        for (var second = 0; second < 8; second++)
+        {
+            Pass(1);
+            Grain.Expire();
+        }
+
+        Grain.Cancel(2, isTimeout ? CancelReason.Timeout : CancelReason.Cancelled);
+        var first = Assert.Single(Grain.Placed(), static answer => answer.Kind == AnswerKind.Granted).Lease;
+        Assert.Equal(StoreVerb.Load, Grain.Effect.Verb);
+        Grain.AnswerFrom(Key.Store);
+
+        Renew(Standby, first);
+        Key.Run(Grain, rig => rig.Release(first));
 
         Assert.Equal(AnswerKind.Granted, Acquire(Grain, Request(4)).Kind);
     }
