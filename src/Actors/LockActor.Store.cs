@@ -205,6 +205,15 @@ public sealed partial class LockActor
         };
     }
 
+    /// <summary>Whether a store call is in flight, and no holder is in the way of a waiting request.</summary>
+    internal bool IsAwaitingStoreFor(RequestId request)
+    {
+        lock (_turn)
+        {
+            return !_isOver && _machine.IsChanging && !_machine.IsKeptOut(request, _table.Time.Monotonic());
+        }
+    }
+
     /// <summary>Marks the reply to an acquire that may be outdated, so that its router can look for a standby.
     /// </summary>
     private AcquireReply MarkIfStoreIsFailing(in AcquireReply reply) =>

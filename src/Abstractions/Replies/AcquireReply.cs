@@ -21,6 +21,7 @@ public readonly record struct AcquireReply(
     string? Cause = null)
 {
     private readonly UncomparedFlag _storeFailing;
+    private readonly UncomparedFlag _awaitsStore;
 
     /// <summary>Creates a reply without a cause.</summary>
     /// <param name="outcome">The outcome.</param>
@@ -48,6 +49,14 @@ public readonly record struct AcquireReply(
     {
         get => _storeFailing.IsSet;
         init => _storeFailing = new(value);
+    }
+
+    /// <summary>Whether a queued request waits for a store call and not for a holder, so that a failure of that call
+    /// would make it unavailable.</summary>
+    internal bool AwaitsStore
+    {
+        get => _awaitsStore.IsSet;
+        init => _awaitsStore = new(value);
     }
 
     /// <summary>Creates a reply that rejects a request for violating a limit.</summary>

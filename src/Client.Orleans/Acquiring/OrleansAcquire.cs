@@ -456,6 +456,7 @@ internal sealed class OrleansAcquire : PendingAcquire, IDeadlineOwner
                 violation is null ? result.Message : null)
             {
                 IsOverloaded = result.Details is { IsOverloaded: true },
+                AwaitsStore = result.Details is { AwaitsStore: true },
             };
     }
 

@@ -19,9 +19,14 @@ internal sealed record FailureDetails
     [Id(3)]
     public bool IsStoreFailing { get; init; }
 
+    /// <inheritdoc cref="AcquireReply.AwaitsStore"/>
+    [Id(4)]
+    public bool AwaitsStore { get; init; }
+
     /// <returns>Null if there is nothing to send.</returns>
-    public static FailureDetails? Of(in AcquireReply reply) =>
-        reply.IsStoreFailing ? new() { IsStoreFailing = true } : Of(reply.Violation, reply.IsOverloaded);
+    public static FailureDetails? Of(in AcquireReply reply) => reply.IsStoreFailing || reply.AwaitsStore
+        ? new() { IsStoreFailing = reply.IsStoreFailing, AwaitsStore = reply.AwaitsStore }
+        : Of(reply.Violation, reply.IsOverloaded);
 
     /// <returns>Null if there is nothing to send.</returns>
     public static FailureDetails? Of(LimitViolation? violation, bool isOverloaded = false) =>

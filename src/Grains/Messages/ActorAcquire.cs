@@ -28,6 +28,10 @@ internal static class ActorAcquire
         {
             actor.DetachServed(request.Id);
         }
+        else if (reply is { Outcome: LockOutcome.Queued, Cause: null })
+        {
+            reply = reply with { AwaitsStore = actor.IsAwaitingStoreFor(request.Id) };
+        }
         else if (reply.Outcome == LockOutcome.Busy)
         {
             silo.OnRefused(call);

@@ -34,6 +34,9 @@ internal struct AcquireSchedule
     /// <summary>When the caller expects a reply: at the end of its long poll, or of its wait.</summary>
     public readonly TimeSpan AnswerBy => _holdUntil;
 
+    /// <summary>Whether the latest attempt had time left to wait for the grant.</summary>
+    public readonly bool HasWaited => _hold > TimeSpan.Zero;
+
     /// <summary>Returns the timing of the next attempt.</summary>
     public AcquireAttemptTiming Next(TimeSpan now)
     {

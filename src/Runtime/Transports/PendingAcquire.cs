@@ -196,6 +196,9 @@ internal abstract class PendingAcquire(ILockService service, LockKey key, LockRe
         var now = time.Monotonic();
         switch (reply.Outcome)
         {
+            case LockOutcome.Queued when reply.AwaitsStore && _schedule.IsHoldOver(now) && _schedule.HasWaited:
+                // The store may have failed since this reply, and a failure is not pushed.
+                return TimeSpan.Zero;
             case LockOutcome.Queued:
                 return _schedule.IsHoldOver(now) ? null : PollsAtOnce ? TimeSpan.Zero : _schedule.PauseAfterQueued(now);
             case LockOutcome.Unavailable:

@@ -7,8 +7,10 @@ namespace LockActors.Grains.Tests;
 /// <summary>A store that can hold back every new lease, as if it had too many to write.</summary>
 internal sealed class StalledStore(TimeProvider time) : ILeaseStore
 {
+    public const string Cause = "the store is down";
+
     private readonly SharedLeaseStore _inner = new(time);
-    private volatile TaskCompletionSource? _stall;
+    private volatile TaskCompletionSource<bool>? _stall;
     private int _stalled;
 
     /// <summary>How many new leases it has held back.</summary>
@@ -20,14 +22,20 @@ internal sealed class StalledStore(TimeProvider time) : ILeaseStore
 
     public void Stall() => _stall = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public void Resume() => _stall!.SetResult();
+    public void Resume() => _stall!.SetResult(true);
+
+    /// <summary>Fails the writes that it has held back.</summary>
+    public void Fail() => _stall!.SetResult(false);
 
     public async ValueTask<StoreReply> PlaceAsync(LockKey key, StoreEffect effect)
     {
         if (_stall is { Task.IsCompleted: false } stall)
         {
             Interlocked.Increment(ref _stalled);
-            await stall.Task;
+            if (!await stall.Task)
+            {
+                return StoreReply.Unanswered(Cause);
+            }
         }
 
         return await _inner.PlaceAsync(key, effect);

@@ -20,7 +20,7 @@ public sealed class WireTests
         BacklogView: 0 Process, 1 Count, 2 LongestWait
         BlockerView: 0 Name, 1 Token, 2 Awaits
         ClaimCall: 0 LeaseId, 1 Token, 2 TokenBlock, 3 RequestId, 4 Owner, 5 Ttl
-        FailureDetails: 0 IsOverloaded, 1 MinTtl, 2 MaxTtl, 3 IsStoreFailing
+        FailureDetails: 0 IsOverloaded, 1 MinTtl, 2 MaxTtl, 3 IsStoreFailing, 4 AwaitsStore
         GrantNotice: 0 Key, 1 RequestId, 2 LeaseId, 3 Token, 4 TokenBlock, 5 Ttl, 6 ValidFor, 7 Confirmed,
           8 WaitedFor, 9 MayKeep, 10 KeepFor, 11 OfferedAt, 12 NeedsProxyConfirm
         HolderView: 0 Name, 1 Token, 2 Mode, 3 HoldCount, 4 Ttl, 5 HeldFor, 6 ExpiresIn, 7 Confirmed,
