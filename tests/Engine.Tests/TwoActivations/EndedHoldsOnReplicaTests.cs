@@ -21,11 +21,13 @@ public sealed class EndedHoldsOnReplicaTests : GrainAndStandby
         Assert.Equal(AnswerKind.Granted, TryAsRival());
     }
 
-    [Fact]
-    public void Removal_ByAnActivationThatKnowsOnlyTheEndedHold_WaitsForTheGracePeriod()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Removal_ByAProcessThatKnowsOnlyTheEndedHold_WaitsForTheGracePeriod(bool isSilo)
     {
         var (_, left) = LeaveAndFailOver();
-        var next = Key.Start();
+        var next = isSilo ? Key.Start() : new(manualStore: true, durable: true, sharesReaders: true) { Now = Key.Now };
         next.Machine.TakeOver(new() { Ended = left.Ended }, next.Moment);
 
         next.Load(Key.Store.Load(Key.Now).Lease, Key.Store.Fence);

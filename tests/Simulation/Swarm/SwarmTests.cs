@@ -233,6 +233,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         "29003283 --only HttpCallers,DirectCallers,Permits,SavedLocks,Queries,ShortTtls,SecondSilo,ThirdSilo,SiloKills,"
         + "StoreStalls,LostMessages,AnyActivation,StoreTimeouts,CoincidingFaults,FaultsAfterRecovery,SingleRedis,"
         + "Crowds")]
+    [InlineData(
+        "28694034 --only DirectCallers,NestedScopes,Handoffs,ShortTtls,StoreCuts,Failovers,LateMessages,StoreTimeouts,"
+        + "CoincidingFaults,Crowds,LongLags")]
     [InlineData("28664534 --only Permits,SecondSilo,StoreCuts,SingleRedis")]
     [InlineData(
         "28684127 --only GrainCallers,HttpCallers,Permits,MinHold,SavedLocks,ShortTtls,SecondSilo,ThirdSilo,WebSilo,"
