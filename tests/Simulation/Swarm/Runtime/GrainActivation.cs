@@ -10,7 +10,6 @@ internal sealed class GrainActivation : IGrainContext
 {
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly SiloProcess _silo;
     private readonly TaskCompletionSource _deactivated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<Type, object?> _components = [];
     private readonly List<Message> _queued = [];
@@ -23,7 +22,7 @@ internal sealed class GrainActivation : IGrainContext
 
     public GrainActivation(SiloProcess silo, GrainId id)
     {
-        _silo = silo;
+        Silo = silo;
         GrainId = id;
         Turns = new(this);
     }
@@ -38,9 +37,11 @@ internal sealed class GrainActivation : IGrainContext
 
     public ActivationId ActivationId { get; } = ActivationId.NewId();
 
-    public GrainAddress Address => new() { GrainId = GrainId, SiloAddress = _silo.SiloAddress };
+    public SiloProcess Silo { get; }
 
-    public IServiceProvider ActivationServices => _silo.Services;
+    public GrainAddress Address => new() { GrainId = GrainId, SiloAddress = Silo.SiloAddress };
+
+    public IServiceProvider ActivationServices => Silo.Services;
 
     public IWorkItemScheduler Scheduler => Turns;
 
@@ -50,7 +51,7 @@ internal sealed class GrainActivation : IGrainContext
 
     public IGrainLifecycle ObservableLifecycle => throw new NotSupportedException();
 
-    private World World => _silo.World;
+    private World World => Silo.World;
 
     private bool IsLock => GrainId.Type == LockGrainTypes.LockType;
 
@@ -111,14 +112,14 @@ internal sealed class GrainActivation : IGrainContext
 
     private async Task ActivateAsync(Migration? migration)
     {
-        if (IsLock && await World.Cluster.Directory.RegisterAsync(_silo, migration?.From) != _silo)
+        if (IsLock && !await World.Cluster.Directory.TryRegisterAsync(this, migration?.From))
         {
             Deactivate(new(DeactivationReasonCode.DuplicateActivation, ""));
             return;
         }
 
-        Note(migration is null ? "is activated" : $"arrives from {migration.From}");
-        GrainInstance = _silo.Classes.Create(this);
+        Note(migration is null ? "is activated" : $"arrives from {migration.From.Silo}");
+        GrainInstance = Silo.Classes.Create(this);
         if (migration is not null)
         {
             ((IGrainMigrationParticipant)GrainInstance).OnRehydrate(migration.State);
@@ -133,10 +134,10 @@ internal sealed class GrainActivation : IGrainContext
     {
         if (message.LockCall is not null)
         {
-            World.Trail?.Add($"  {_silo} runs for {message.Sender}: {World.Formatter.Format(message)}");
+            World.Trail?.Add($"  {Silo} runs for {message.Sender}: {World.Formatter.Format(message)}");
         }
 
-        var call = new IncomingCall(this, message.Source, message.Open(this), _silo.Filters);
+        var call = new IncomingCall(this, message.Source, message.Open(this), Silo.Filters);
         try
         {
             await call.Invoke();
@@ -147,7 +148,7 @@ internal sealed class GrainActivation : IGrainContext
         }
 
         World.Checker.OnResponse(call.Response!);
-        message.Respond(_silo.Node, call.Response!);
+        message.Respond(Silo.Node, call.Response!);
     }
 
     private void EndIfIdle()
@@ -169,12 +170,12 @@ internal sealed class GrainActivation : IGrainContext
 
         if (!await TryMigrateAsync() && IsLock)
         {
-            World.Cluster.Directory.Unregister(_silo);
+            World.Cluster.Directory.Unregister(Silo);
         }
 
         (GrainInstance as IDisposable)?.Dispose();
-        _silo.Catalog.Remove(GrainId);
-        TakeQueued().ForEach(_silo.Messages.Forward);
+        Silo.Catalog.Remove(GrainId);
+        TakeQueued().ForEach(Silo.Messages.Forward);
         _deactivated.SetResult();
     }
 
@@ -186,12 +187,12 @@ internal sealed class GrainActivation : IGrainContext
             return false;
         }
 
-        var migration = new Migration(_silo, new());
+        var migration = new Migration(this, new());
         ((IGrainMigrationParticipant)GrainInstance!).OnDehydrate(migration.State);
         var target = World.Cluster.Find(_migratesTo);
         var accepting = World.Network.AskAsync(
-            _silo.Node, target.Node, () => target.Catalog.TryAccept(GrainId, migration));
-        return await Task.WhenAny(accepting, Task.Delay(MigrationTimeout, _silo.Node)) == accepting && await accepting;
+            Silo.Node, target.Node, () => target.Catalog.TryAccept(GrainId, migration));
+        return await Task.WhenAny(accepting, Task.Delay(MigrationTimeout, Silo.Node)) == accepting && await accepting;
     }
 
     private List<Message> TakeQueued()
@@ -205,7 +206,7 @@ internal sealed class GrainActivation : IGrainContext
     {
         if (IsLock)
         {
-            World.Trail?.Add($"{_silo}: the grain {text}");
+            World.Trail?.Add($"{Silo}: the grain {text}");
         }
     }
 

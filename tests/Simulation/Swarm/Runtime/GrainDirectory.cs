@@ -12,21 +12,31 @@ internal sealed class GrainDirectory(World world)
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<GrainId, SiloProcess?> _owners = [];
-    private SiloProcess? _registered;
+    private GrainActivation? _registered;
 
     /// <summary>The silo of the lock's grain. One that is shutting down does not count.</summary>
-    public SiloProcess? Host => _registered is { Status: SiloStatus.Active } ? _registered : null;
+    public SiloProcess? Host => _registered?.Silo is { Status: SiloStatus.Active } silo ? silo : null;
 
     /// <returns>Null if the grain has no activation, or is of a type that registers none.</returns>
     public Task<SiloProcess?> LookUpAsync(SiloProcess from, GrainId id) =>
         AskOwnerAsync(from, id, () => id == Lock ? Host : null);
 
-    /// <param name="previous">The silo from which the grain has migrated, if any.</param>
-    /// <returns>The silo that has the grain now.</returns>
-    public async Task<SiloProcess> RegisterAsync(SiloProcess silo, SiloProcess? previous) =>
-        (await AskOwnerAsync(silo, Lock, () => _registered = Host is null || Host == previous ? silo : Host))!;
+    /// <summary>Registers an activation. As in Orleans, it replaces only the one that has migrated to it, or an earlier
+    /// one of its own silo.</summary>
+    /// <param name="previous">The activation from which the grain has migrated, if any.</param>
+    /// <returns>False if it is a duplicate.</returns>
+    public async Task<bool> TryRegisterAsync(GrainActivation activation, GrainActivation? previous)
+    {
+        var host = await AskOwnerAsync(activation.Silo, Lock, () =>
+        {
+            var replaces = Host is null || Host == activation.Silo || _registered == previous;
+            _registered = replaces ? activation : _registered;
+            return _registered!.Silo;
+        });
+        return host == activation.Silo;
+    }
 
-    public void Unregister(SiloProcess silo) => _registered = _registered == silo ? null : _registered;
+    public void Unregister(SiloProcess silo) => _registered = _registered?.Silo == silo ? null : _registered;
 
     /// <summary>The entry is lost with its owner, so Orleans deactivates the grain.</summary>
     public void OnDead(SiloProcess silo)
