@@ -43,6 +43,8 @@ internal sealed class ClusterRoutes : IRoutes
 
     public bool IsEntry => _self is not null && Current?.Cluster.IsHost(_self) == true;
 
+    public IEnumerable<SiloAddress> OtherHosts => Current?.Cluster.Hosts.Where(silo => !silo.Equals(_self)) ?? [];
+
     private Support? Current => _manifests?.Current is { } manifest && _support?.Manifest != manifest
         ? _support = SupportOf(manifest)
         : _support;

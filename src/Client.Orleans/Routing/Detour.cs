@@ -13,6 +13,9 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
 
     public ClusterSurvey Cluster => cluster;
 
+    /// <summary>The silo that makes the calls of lock grains. Default: null, the route's entry.</summary>
+    public SiloAddress? Relay { get; init; }
+
     public TimeSpan Age => time.Monotonic() - _begun;
 
     /// <summary>Whether more calls have been unanswered than <see cref="RepeatTurns"/> repeats concurrently.</summary>
@@ -28,7 +31,7 @@ internal sealed class Detour(IRoute route, ClusterSurvey cluster, TimeProvider t
         var grain = cluster.UsesStandbys
             ? route.Reach<TGrain>(
                 LockGrainTypes.StandbyType, key.Value, await _locations.OfAsync(key).ConfigureAwait(false))
-            : route.Reach<TGrain>(LockGrainTypes.LockType, key.Value, silo: null);
+            : route.Reach<TGrain>(LockGrainTypes.LockType, key.Value, Relay);
         return await caller.SendAsync(() => call(grain).AsTask()).ConfigureAwait(false);
     }
 

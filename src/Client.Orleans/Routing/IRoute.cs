@@ -14,7 +14,7 @@ internal interface IRoute
     Task<ClusterSurvey> SurveyAsync();
 
     /// <summary>Returns a grain whose calls take this route.</summary>
-    /// <param name="silo">The silo of a standby grain; null for a lock's own grain, or for the entry.</param>
+    /// <param name="silo">The silo that makes the call, such as that of a standby grain; null for the entry.</param>
     T Reach<T>(GrainType type, string key, SiloAddress? silo)
         where T : IAddressable;
 }

@@ -10,6 +10,9 @@ internal interface IRoutes
     /// of every route.</summary>
     bool IsEntry { get; }
 
+    /// <summary>The silos with lock grains, apart from this process.</summary>
+    IEnumerable<SiloAddress> OtherHosts { get; }
+
     /// <summary>Creates a route through a random gateway.</summary>
     IRoute NewRoute();
 

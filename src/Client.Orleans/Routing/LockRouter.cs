@@ -7,8 +7,9 @@ namespace LockActors.Client.Orleans;
 
 /// <summary>Routes each call of one Orleans client or silo: straight to its grain, on a <see cref="Detour"/> while a
 /// silo or a gateway is silent, or around a gateway that sheds load.</summary>
-/// <remarks>An overdue call starts a survey, and is repeated only if that finds something silent. A slow store
-/// therefore gets no call twice, and a healthy cluster no further message.</remarks>
+/// <remarks>An overdue call starts a survey, and is repeated only if that finds something silent, or if its grain
+/// answers only through another silo. A slow store therefore gets no call twice, and a healthy cluster no further
+/// message.</remarks>
 internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart coldStart, ILogger? log)
 {
     /// <summary>The most repetitions of a call through other gateways, after one has shed it.</summary>
@@ -26,6 +27,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private readonly Lock _gate = new();
     private readonly SilenceSurvey _survey = new(routes, time);
     private readonly RepeatTurns _repeats = new();
+    private readonly KeyDetours _keyDetours = new(routes, time, log);
     private volatile Detour? _detour;
     private TaskCompletionSource? _nextSurvey;
     private bool _isSurveying;
@@ -62,9 +64,6 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     /// <summary>Whether the router currently sends calls around every gateway that is silent or sheds load.</summary>
     public bool AvoidsBadGateways => routes.AreAvailable && !_survey.BacksOff && _survey.Blocked is null;
 
-    /// <summary>The detour that a call takes now.</summary>
-    private Detour? CurrentDetour => _detour is { } detour && State == RouterState.OnDetour ? detour : null;
-
     /// <summary>The detour that a batch of renewals takes around a silo without standbys.</summary>
     private Detour? DetourOfRenewals => Blocked is { } blocked && !_survey.LateAnswers.SuspendDetours ? blocked : null;
 
@@ -83,7 +82,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 ? it.call.Send(it.grain, it.call.State).AsTask()
                 : it.call.SendAsync(detour, it.key, it.caller),
             (grain, key, call, caller: new CallingGrain(Contexts?.GrainContext)),
-            new(call.MayRunTwice, call.AvoidsShedding, grain),
+            new(call.MayRunTwice, call.AvoidsShedding, grain, key),
             static (it, late) => it.call.OnRetriedElsewhere?.Invoke(it.call.State, late));
 
     /// <summary>Sends a batch of renewals to the silo of its locks, or to their standbys.</summary>
@@ -163,7 +162,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     private async ValueTask<T> CallAsync<TState, T>(
         Func<Detour?, TState, Task<T>> send, TState state, Policy policy, Action<TState, Task<T>>? onRetriedElsewhere)
     {
-        var used = CurrentDetour;
+        var used = DetourOf(policy);
         var call = send(used, state);
         await UntilOverdueAsync(call);
         var result = call.IsCompletedSuccessfully
@@ -179,6 +178,11 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
         return result;
     }
+
+    /// <summary>The detour that a call takes now.</summary>
+    private Detour? DetourOf(in Policy policy) => _detour is { } detour
+        ? (State == RouterState.OnDetour ? detour : null)
+        : (policy.Key is { } key ? _keyDetours.Of(key) : null);
 
     private ConfiguredTaskAwaitable UntilOverdueAsync(Task call) =>
         call.WaitAsync(LockRequest.OverdueAfter, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -199,7 +203,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 sent = null;
                 await UntilOverdueAsync(call);
             }
-            else if (await MustRepeatAsync(call, used, policy.Target).ConfigureAwait(false) && policy.MayRunTwice)
+            else if (await MustRepeatAsync(call, used, policy).ConfigureAwait(false) && policy.MayRunTwice)
             {
                 using var turn = _repeats.Request();
                 if (!turn.Begins.IsCompleted)
@@ -208,7 +212,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
                 }
 
                 await Task.WhenAny(turn.Begins, call).ConfigureAwait(false);
-                if (!IsAnswered(call) && CurrentDetour is { } other)
+                if (!IsAnswered(call) && DetourOf(policy) is { } other)
                 {
                     onRetriedElsewhere(call.Observed());
                     call = send(used = other);
@@ -244,14 +248,22 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
         }
     }
 
-    private async Task<bool> MustRepeatAsync(Task call, Detour? used, IAddressable? target)
+    private async Task<bool> MustRepeatAsync(Task call, Detour? used, Policy policy)
     {
         var until = time.Monotonic() + RepeatWithin;
+        var suspectAt = time.Monotonic() + KeyDetours.SuspectAfter - LockRequest.OverdueAfter;
         while (IsActive && !IsAnswered(call) && !HasOtherDetour() && time.Monotonic() < until)
         {
-            if (used is null && target is not null)
+            if (used is null && policy.Target is { } target)
             {
                 _survey.AddOverdueGrain(target);
+            }
+
+            if (used is null && time.Monotonic() >= suspectAt && State == RouterState.Direct
+                && policy is { Target: ILockGrain grain, Key: { } key })
+            {
+                suspectAt = until;
+                _keyDetours.Watch(key, grain, isNeeded: () => State == RouterState.Direct);
             }
 
             if (call.IsCompleted)
@@ -266,7 +278,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
 
         return !IsAnswered(call) && HasOtherDetour() && time.Monotonic() < until;
 
-        bool HasOtherDetour() => CurrentDetour is { } detour && detour != used;
+        bool HasOtherDetour() => DetourOf(policy) is { } detour && detour != used;
     }
 
     private async Task KeepSurveyingAsync()
@@ -318,5 +330,7 @@ internal sealed class LockRouter(IRoutes routes, TimeProvider time, ColdStart co
     }
 
     /// <param name="Target">The grain of the call, if it has one.</param>
-    private readonly record struct Policy(bool MayRunTwice, bool AvoidsShedding, IAddressable? Target = null);
+    /// <param name="Key">The key of that grain.</param>
+    private readonly record struct Policy(
+        bool MayRunTwice, bool AvoidsShedding, IAddressable? Target = null, LockKey? Key = null);
 }

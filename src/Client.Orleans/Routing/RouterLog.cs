@@ -62,6 +62,12 @@ internal static partial class RouterLog
         EventName = nameof(OrleansUnsupported))]
     public static partial void OrleansUnsupported(this ILogger log);
 
+    [LoggerMessage(7007, LogLevel.Warning,
+        "The grain of lock {Key} answers only through silo {Silo}, which relays its calls. Further locks are not "
+        + "logged for a minute.",
+        EventName = nameof(KeyRelayed))]
+    public static partial void KeyRelayed(this ILogger log, string key, SiloAddress silo);
+
     private static IEnumerable<string> Avoided(ClusterSurvey cluster) =>
         cluster.Silent.Select(static silo => $"silo {silo}")
             .Concat(cluster.CutOff.Select(static silo => $"the lease store at silo {silo}"));

@@ -77,6 +77,8 @@ public sealed class BlockedSiloTests : IDisposable
 
         public bool IsEntry => true;
 
+        public IEnumerable<SiloAddress> OtherHosts => [];
+
         public ISiloStandbyGrain Entry => throw new NotSupportedException();
 
         public IRoute NewRoute() => this;

@@ -13,6 +13,9 @@ internal sealed class ModelRoutes(ModelCluster cluster, ModelCluster.Caller call
 
     public bool IsEntry => caller.Silo is { IsHost: true };
 
+    /// <summary>None, because no lookup of a single key stalls in this model.</summary>
+    public IEnumerable<SiloAddress> OtherHosts => [];
+
     public ILockGrain GrainOf(string key, Action onCall)
     {
         var grain = Reference.To<ILockGrain>(async _ =>

@@ -152,4 +152,8 @@ internal enum Switch
     /// <summary>The store is the product's own for a lease file. Every other switch for a store takes precedence.
     /// </summary>
     LeaseFile,
+
+    /// <summary>One silo gets no answer to its lookup of the lock's grain, and holds all calls of that grain meanwhile.
+    /// </summary>
+    LookupStalls,
 }

@@ -21,6 +21,8 @@ internal sealed class FakeRoutes : IRoutes
 
     public bool IsEntry { get; set; }
 
+    public IEnumerable<SiloAddress> OtherHosts { get; set; } = Silos;
+
     /// <summary>Gets the number of the route.</summary>
     public Func<int, Task<bool>> OnPing { get; set; } = static _ => Task.FromResult(true);
 
@@ -30,6 +32,9 @@ internal sealed class FakeRoutes : IRoutes
     public Func<Task>[] FurtherPings { get; set; } = [];
 
     public Func<string, SiloAddress> StandbyOf { get; set; } = static _ => Silos[1];
+
+    /// <summary>Gets the silo that relays the calls of a lock grain.</summary>
+    public Func<SiloAddress?, ILockGrain>? LockGrainThrough { get; set; }
 
     /// <summary>The number of the route of each ping.</summary>
     public ConcurrentQueue<int> Pings { get; } = new();
@@ -83,7 +88,9 @@ internal sealed class FakeRoutes : IRoutes
             where T : IAddressable
         {
             var target = new Target(type, key, silo);
-            return target is T grain ? grain : (T)(IAddressable)new RenewalGrain(routes, target);
+            return target is T grain ? grain
+                : routes.LockGrainThrough?.Invoke(silo) is T relayed ? relayed
+                : (T)(IAddressable)new RenewalGrain(routes, target);
         }
     }
 }

@@ -69,6 +69,8 @@ public sealed class RollbackSurveyTests : IDisposable
 
         public bool IsEntry => false;
 
+        public IEnumerable<SiloAddress> OtherHosts => [];
+
         public IRoute NewRoute() => new RelayedRoute(grains, GrainId.Create("entry", "0"), () => AreAvailable = false);
 
         public IEnumerable<Func<Task>> PingsBeside(IReadOnlyCollection<IAddressable> overdue) => [];

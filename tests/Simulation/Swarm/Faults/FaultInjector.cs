@@ -85,7 +85,7 @@ internal sealed class FaultInjector(World world)
         Switch.MasterCuts or Switch.MasterRestarts => world.Settings.Store == StoreKind.Redlock,
         Switch.DataLoss or Switch.Failovers =>
             world.Settings.Store is not (StoreKind.Redlock or StoreKind.GrainStorage or StoreKind.LeaseFile),
-        _ => kind is >= Switch.SiloPauses and < Switch.LateMessages,
+        _ => kind is (>= Switch.SiloPauses and < Switch.LateMessages) or Switch.LookupStalls,
     };
 
     private SiloProcess? ChooseSilo(Random random) =>
@@ -142,6 +142,10 @@ internal sealed class FaultInjector(World world)
             case Switch.LoadShedding:
                 Record(kind, duration, silo.Node);
                 silo.ShedsLoadUntil = Now + duration;
+                break;
+            case Switch.LookupStalls:
+                Record(kind, duration, silo.Node);
+                silo.Messages.StallLookups(until: Now + duration);
                 break;
             case Switch.StoreStalls:
                 Record(kind, duration / 3);

@@ -9,6 +9,7 @@ internal sealed class MessageCenter(SiloProcess silo)
 
     private readonly Dictionary<GrainId, SiloProcess> _cache = [];
     private readonly List<(Message Message, SiloProcess To)> _unanswered = [];
+    private TimeSpan _lookupsStallUntil;
 
     private World World => silo.World;
 
@@ -47,6 +48,12 @@ internal sealed class MessageCenter(SiloProcess silo)
         }
     }
 
+    public void StallLookups(TimeSpan until)
+    {
+        _cache.Remove(GrainDirectory.Lock);
+        _lookupsStallUntil = until;
+    }
+
     public void FailCallsTo(SiloAddress dead) => _unanswered
         .FindAll(call => call.To.SiloAddress.Equals(dead) && !call.Message.Response.Task.IsCompleted)
         .ForEach(call => call.Message.Reject(silo.Node, new SiloUnavailableException($"{call.To} is dead.")));
@@ -55,6 +62,11 @@ internal sealed class MessageCenter(SiloProcess silo)
     /// </summary>
     private async Task LookUpAndSendAsync(Message message)
     {
+        if (message.Target == GrainDirectory.Lock && _lookupsStallUntil > World.Simulator.Now)
+        {
+            await Task.Delay(_lookupsStallUntil - World.Simulator.Now, silo.Node);
+        }
+
         var host = await World.Cluster.Directory.LookUpAsync(silo, message.Target);
         Send(message, host ?? Place(message));
     }
