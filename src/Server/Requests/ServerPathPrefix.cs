@@ -19,9 +19,11 @@ internal sealed record ServerPathPrefix(int PrefixSegments)
     public static PathString RestOf(HttpContext context) =>
         new(context.Request.Path.Value?[(PrefixOf(context).Value?.Length ?? 0)..]);
 
-    /// <summary>Returns the cookie path, which keeps the cookies from the host's other pages. If a proxy removed a
-    /// prefix, it is recovered from the login page's URL and stored in the session.</summary>
-    public static string CookiePathOf(HttpContext context)
+    /// <summary>Returns the cookie path, which keeps the cookies from the host's other pages. If a proxy removed or
+    /// renamed a prefix, it is recovered from the login page's URL and stored in the session.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="isFromLoginPage">Whether the request is known to come from the server's own login page.</param>
+    public static string CookiePathOf(HttpContext context, bool isFromLoginPage = false)
     {
         if (context.Items[CookiePath] is string ofSession)
         {
@@ -33,9 +35,11 @@ internal sealed record ServerPathPrefix(int PrefixSegments)
             ? url.AbsolutePath
             : "/";
         var folder = page[..page.LastIndexOf('/')];
+        var postsToItself =
+            HttpMethods.IsPost(context.Request.Method) && page[folder.Length..] == RestOf(context).Value;
         var isOurs = path.Length > 0
-            ? folder.EndsWith(path, StringComparison.Ordinal)
-            : HttpMethods.IsPost(context.Request.Method) && page[folder.Length..] == context.Request.Path.Value;
+            ? folder.EndsWith(path, StringComparison.Ordinal) || (isFromLoginPage && postsToItself)
+            : postsToItself;
         path = isOurs && !folder.Contains(';', StringComparison.Ordinal) ? folder : path;
         return path.Length > 0 ? path : "/";
     }

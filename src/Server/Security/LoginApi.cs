@@ -82,7 +82,7 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         }
         else if (sessions.Open(form["key"].ToString().Trim()) is { } principal)
         {
-            await SignInAsync(context, principal).ConfigureAwait(false);
+            await SignInAsync(context, principal, form.ContainsKey(LoginPage.Marker)).ConfigureAwait(false);
             context.User = principal;
             csrf.Issue(context);
             context.Response.Redirect(IsLocal(returnUrl) ? returnUrl : ServerPathPrefix.RelativeRootOf(context));
@@ -145,10 +145,11 @@ internal sealed class LoginApi(KeyRing ring, SessionStore sessions, OriginPolicy
         (url is "/" or ['.', '/', ..] || url is ['/', not ('/' or '\\'), ..])
         && url.All(static letter => char.IsAscii(letter) && !char.IsControl(letter));
 
-    private static Task SignInAsync(HttpContext context, ClaimsPrincipal principal)
+    private static Task SignInAsync(HttpContext context, ClaimsPrincipal principal, bool isFromLoginPage)
     {
         context.Items.Remove(ServerPathPrefix.CookiePath);
-        var path = ServerPathPrefix.CookiePathOf(context);
+        var path = ServerPathPrefix.CookiePathOf(context, isFromLoginPage);
+        context.Items[ServerPathPrefix.CookiePath] = path;
         if (path != "/" && !ServerPathPrefix.Of(context).HasValue)
         {
             HostWideCookies.Delete(context);

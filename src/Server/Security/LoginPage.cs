@@ -10,6 +10,9 @@ internal static class LoginPage
 {
     public const string StylePath = "/login.css";
 
+    /// <summary>The field that tells this page's form from one of the application's own.</summary>
+    public const string Marker = "fromLoginPage";
+
     private const string SignInLink = """<p><a href="./">Sign in to the application instead</a></p>""";
 
     public const string Style = """
@@ -84,6 +87,7 @@ internal static class LoginPage
             <p id="problem" role="alert">{error}</p>
             <form method="post" action="{ApiKeyHandler.LoginPath[1..]}">
               <input type="hidden" name="returnUrl" value="{returnUrl}">
+              <input type="hidden" name="{Marker}" value="true">
               <label for="key">API key</label>
               <input id="key" name="key" type="password" autocomplete="current-password" required autofocus
                 aria-describedby="problem">

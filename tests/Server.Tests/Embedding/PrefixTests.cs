@@ -127,6 +127,29 @@ public sealed class PrefixTests
         Assert.Contains("\"ops\"", await session.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
+    /// <summary>An application may have a login form of its own, whose folder says nothing about a proxy.</summary>
+    [Theory]
+    [InlineData(true, "/ops")]
+    [InlineData(false, "/locks")]
+    public async Task Login_FromAPageInAnotherFolder_FollowsAProxyThatRenamesThePrefix(bool isServersPage, string path)
+    {
+        var key = ApiKeyEntry.Create(new ApiKeyEntry { Name = "ops", Role = ApiRole.Admin }, out var secret);
+        await using var app = await EmbeddingApp.StartAsync(
+            static endpoints => endpoints.MapGroup("/locks").MapLockServer(), key: key);
+        var page = isServersPage ? await app.Http.GetStringAsync("/locks/login") : "";
+        var form = page.Split("<input type=\"hidden\"").Skip(1).Select(static input => input.Split('"'))
+            .Select(static parts => KeyValuePair.Create(parts[1], parts[3])).Append(new("key", secret));
+        using var post = new HttpRequestMessage(HttpMethod.Post, "/locks/login");
+        post.Content = new FormUrlEncodedContent(form);
+        post.Headers.Referrer = new Uri(app.Http.BaseAddress!, "/ops/login");
+
+        using var login = await app.Http.SendAsync(post);
+
+        Assert.All(
+            login.Headers.GetValues("Set-Cookie"),
+            cookie => Assert.Contains($"path={path};", cookie, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task PathOfTheServer_WithAnotherMethodOrMediaType_IsRefusedByAProblemDocument()
     {
