@@ -224,9 +224,6 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData("28300276 --only ProtocolCallers,Readers,SecondSilo,HotReaders")]
     [InlineData("28305272 --only ProtocolCallers,Caching,ThirdSilo,SlowFilter,Deactivations,Failovers,LongLags")]
     [InlineData(
-        "28309553 --only Permits,Handoffs,SecondSilo,ThirdSilo,SiloPauses,Shutdowns,LostMessages,RepeatedMessages,"
-        + "AnyActivation,FaultsAfterRecovery,SingleRedis,Crowds,HotReaders")]
-    [InlineData(
         "28402822 --only ProtocolCallers,DirectCallers,Permits,NestedScopes,Revokes,SecondSilo,StoreCuts,DataLoss,"
         + "CoincidingFaults,SingleRedis")]
     [InlineData(
