@@ -68,13 +68,15 @@ internal sealed class KeyDetours(IRoutes routes, TimeProvider time, ILogger? log
         var ping = candidate.CallAsync<ILockGrain, CancelOutcome>(key, PingAsync, caller: default).Observed();
         await StaysUnansweredAsync(ping).ConfigureAwait(false);
         var isBetter = ping.IsCompletedSuccessfully && !direct.IsCompleted;
-        _watched[key] = isBetter ? candidate : null;
-        if (isBetter && _logging.IsAvailable)
+
+        // A grain that resumes answers both pings in any order, so only a detour that lasts is logged.
+        if (isBetter && _watched[key] == candidate && _logging.IsAvailable)
         {
             _logging.Suspend();
             log?.KeyRelayed(key.Value, candidate.Relay!);
         }
 
+        _watched[key] = isBetter ? candidate : null;
         return isBetter;
     }
 

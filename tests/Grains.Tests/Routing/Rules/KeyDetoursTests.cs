@@ -44,7 +44,7 @@ public sealed class KeyDetoursTests
     }
 
     [Fact]
-    public async Task Detour_LeadsThroughTheSiloThatReachesTheGrain_AndIsLoggedOnce()
+    public async Task Detour_LeadsThroughTheSiloThatReachesTheGrain()
     {
         await WatchUntilDetourAsync();
 
@@ -52,6 +52,15 @@ public sealed class KeyDetoursTests
         await UntilRelayIsAsync(Silos[0]);
 
         Assert.Null(_detours.Of("other"));
+    }
+
+    [Fact]
+    public async Task Detour_ThatLasts_IsLoggedOnce()
+    {
+        await WatchUntilDetourAsync();
+
+        await _rig.UntilAsync(() => _relayed.Count(_working.Equals) > 3, LockRequest.OverdueAfter);
+
         Assert.Single(_rig.Log.All);
     }
 
