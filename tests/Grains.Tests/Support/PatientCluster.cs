@@ -1,3 +1,4 @@
+using LockActors.TestKit;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
@@ -24,7 +25,15 @@ internal static class PatientCluster
 
     public static void BePatient(IServiceCollection services) => services
         .Configure<ConnectionOptions>(static options => options.OpenConnectionTimeout = HandshakeTimeout)
-        .Configure<GrainDirectoryOptions>(static options => options.CacheSize = CachedLocations);
+        .Configure<GrainDirectoryOptions>(static options => options.CacheSize = CachedLocations)
+        .AddSingleton(NewGuardWithStoppedClock);
+
+    /// <summary>A silo that notices a pause of the machine makes its grants provisional for 2 s, if the clocks of their
+    /// callers differ from its own, as a test's clocks do.</summary>
+    private static SiloPauseGuard NewGuardWithStoppedClock(IServiceProvider services) => new(
+        services.GetRequiredService<IMembershipTable>(),
+        services.GetRequiredService<ILocalSiloDetails>(),
+        new SimClock());
 
     private sealed class Patience : ISiloConfigurator, IClientBuilderConfigurator
     {
