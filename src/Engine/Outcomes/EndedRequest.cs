@@ -22,7 +22,7 @@ public readonly record struct EndedRequest(RequestId Request, LeaseId Lease, End
     /// <summary>Whether it was a waiter that <see cref="LockRequest.AlwaysConfirms"/>.</summary>
     internal bool AlwaysConfirms { get; init; }
 
-    /// <summary>Whether a cancellation that arrives after a waiter has left the queue replaces this outcome.</summary>
+    /// <summary>Whether a cancellation replaces this outcome of a waiter.</summary>
     /// <param name="cancellation">Why the request is cancelled.</param>
     /// <param name="mayBeStored">Whether a failed write may yet reach the store.</param>
     internal bool IsSupersededBy(CancelReason cancellation, bool mayBeStored) => (this, cancellation) switch

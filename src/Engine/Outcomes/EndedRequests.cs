@@ -103,8 +103,16 @@ internal sealed class EndedRequests
         _ring.Forget(lease);
     }
 
-    /// <inheritdoc cref="EndedRequestRing.MarkCancelled"/>
-    public void MarkCancelled(RequestId request) => _ring.MarkCancelled(request);
+    /// <summary>Applies a cancellation to the outcome of a request that has left the queue. The store may list a hold
+    /// of the request, which a load ends only if the request is remembered as cancelled.</summary>
+    /// <inheritdoc cref="EndedRequest.IsSupersededBy" path="/param"/>
+    public void OnCancelled(RequestId request, CancelReason cancellation, bool mayBeStored)
+    {
+        if (Find(request)?.IsSupersededBy(cancellation, mayBeStored) == true)
+        {
+            _ring.MarkCancelled(request);
+        }
+    }
 
     /// <summary>Forgets the expiries of a shared lease's holders. The outcomes of their requests stay.</summary>
     public void ReopenExpiredHoldersOf(LeaseId group) => _ring.ForgetExpiredIn(group);
