@@ -41,7 +41,7 @@ internal sealed class RedisLeaseStore
         _readRemoval = ReadRemoval;
         _readRenewal = (call, reply) => (ReadChange(call, reply), call.HasMetGracePeriod);
         _commands = new RedisCommands(options);
-        _recalls = new RecallChannel(options.KeyPrefix, time);
+        _recalls = new RecallChannel(options.KeyPrefix, CacheTag.AddressOf(RandomBits.Next()), time);
         _probe = new WriteProbe(time);
         _revokes = new RecentRevokes(options.Limits.MaxTtl, time);
         _master = new RedisMaster(options, time, log);
@@ -560,7 +560,9 @@ internal sealed class RedisLeaseStore
 
     public ushort Address => _recalls.Address;
 
-    public bool Listen() => _master.Link.Connection is { } connection && _recalls.Listen(connection);
+    public bool AllowsCachingWithoutServer() => Listen();
+
+    private bool Listen() => _master.Link.Connection is { } connection && _recalls.Listen(connection);
 
     /// <summary>Asks the process that caches a lease to return it. A lost message is sent again at the next
     /// poll.</summary>
@@ -568,7 +570,7 @@ internal sealed class RedisLeaseStore
     {
         if (lease.MayBeIdle && WaitQueue is { } queue)
         {
-            BackgroundWork.Watch(ChangeAsync(_commands.Recall(key, lease, queue)).AsTask(), static _ => { });
+            BackgroundWork.Watch(ChangeAsync(_commands.Recall(key, lease, queue.Channel)).AsTask(), static _ => { });
         }
     }
 }

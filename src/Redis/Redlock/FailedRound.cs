@@ -22,8 +22,9 @@ internal sealed class FailedRound(LockKey key, StoreEffect effect, RedlockQuorum
     /// <inheritdoc cref="RedlockQuorum.Holder"/>
     public TimeSpan? Holder { get; } = quorum.Holder;
 
-    /// <summary>The lock service of that lease, if the round was for a shared lease that might join it.</summary>
-    public CacheTag HolderTag { get; } = effect.Journal is null ? default : quorum.HolderTag;
+    /// <summary>The address of a cached lease that is in the way. Otherwise the lock service of the holder's lease, if
+    /// the round was for a shared lease that might join it.</summary>
+    public CacheTag HolderTag { get; } = quorum.CachedLease ?? (effect.Journal is null ? default : quorum.HolderTag);
 
     /// <summary>How many masters have another client's value.</summary>
     public int OtherVotes { get; } = quorum.Others;

@@ -27,6 +27,7 @@ internal sealed class RedlockLeaseStore
     private readonly RedlockCleanup _cleanup;
     private readonly RedlockContention _contention;
     private readonly RedlockDemandSignal _demand;
+    private readonly RedlockRecallChannel _recalls;
     private readonly TimeProvider _time;
     private readonly WriteProbe _probe;
     private readonly RedlockReader _reader;
@@ -56,7 +57,9 @@ internal sealed class RedlockLeaseStore
         _repairers = [.. _voters.Select(RepairerOf)];
         _watchers = options.YoungMasters == YoungMasters.Allow ? [] : [.. _voters.Select(Watch)];
         _contention = new RedlockContention(_commands, _masters.Length, time);
-        _demand = new RedlockDemandSignal(_masters, _commands, options);
+        var process = RandomBits.Next();
+        _demand = new RedlockDemandSignal(_masters, process, _commands, options);
+        _recalls = new RedlockRecallChannel(_masters, CacheTag.AddressOf(process), _commands, options, time);
         _reader = new RedlockReader(_masters, _commands, options, time);
         _overlong = new OverlongKeyRemover(_masters, _commands, options, log);
         _heal = _overlong.Heal;
@@ -129,6 +132,10 @@ internal sealed class RedlockLeaseStore
 
     public IDisposable? WatchOutside(LockKey key, Action onFreed) => null;
 
+    public object? GetService(Type serviceType) => serviceType == typeof(ILeaseRecallChannel) ? _recalls
+        : serviceType.IsInstanceOfType(this) ? this
+        : null;
+
     public string Kind => "redlock";
 
     public string KeyPrefix => _options.KeyPrefix;
@@ -150,6 +157,7 @@ internal sealed class RedlockLeaseStore
         Array.ForEach(_watchers, static watcher => watcher.Dispose());
         Array.ForEach(_repairers, static repairer => repairer.Dispose());
         _lineups.Dispose();
+        _recalls.Close();
         await _cleanup.DrainAsync(LongestDrain).ConfigureAwait(false);
         await Task.WhenAll(_masters.Select(static master => master.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
@@ -191,6 +199,7 @@ internal sealed class RedlockLeaseStore
             return StoreReply.Unanswered(WhyNoMajority());
         }
 
+        _recalls.ListenFor(effect.Lease.Tag);
         var started = _time.Monotonic();
         var round = RedlockRound.Start(_masters, _commands.Place(key, effect), timeout, _heal, repairers: _repairers);
         var won = await round.IsWonAsync().ConfigureAwait(false);
@@ -227,14 +236,21 @@ internal sealed class RedlockLeaseStore
         await round.AllRepliesAsync().ConfigureAwait(false);
         var failed = round.Read(
             quorum => new FailedRound(key, effect, quorum, _masters) { Duration = duration, Timeout = timeout });
-        if (failed.Holder is not null)
+        if (failed.Holder is not null || failed.HolderTag.MayBeIdle)
         {
-            _demand.Note(key);
+            Demand(key, failed.HolderTag);
         }
 
         return round.Read(static quorum => quorum.IsWon) || votesLeft >= Majority || failed.Voters.Length < Majority
             ? Unanswered(round)
             : await _contention.ResolveAsync(failed, attempts).ConfigureAwait(false);
+    }
+
+    /// <summary>Tells the process that has a lock that this one wants it.</summary>
+    private void Demand(LockKey key, CacheTag lease)
+    {
+        _demand.Note(key);
+        _recalls.Recall(key, lease);
     }
 
     public ValueTask<StoreReply> ReplaceAsync(LockKey key, StoreEffect effect) => PlaceAsync(key, effect);
@@ -352,7 +368,7 @@ internal sealed class RedlockLeaseStore
         var timeout = await TimeForVoteAsync(_options.NodeTimeout, _options.CommandTimeout).ConfigureAwait(false);
         if (effect.IsOfAnotherProcess)
         {
-            _demand.Note(key);
+            Demand(key, effect.Lease.Tag);
         }
 
         var round = RedlockRound.Start(_masters, _commands.Extend(key, effect, MissingLeasePolicy.Refuse), timeout);
@@ -376,6 +392,12 @@ internal sealed class RedlockLeaseStore
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<StoreReply> RemoveAsync(LockKey key, StoreEffect effect)
     {
+        if (effect.IsRevoke)
+        {
+            // The recall stops a client that has cached the lease from giving it to further holders.
+            _recalls.Recall(key, effect.Lease.Tag);
+        }
+
         var removal = effect switch
         {
             { IsRevoke: true } => _commands.Revoke(key, effect),

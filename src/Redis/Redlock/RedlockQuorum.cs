@@ -71,7 +71,7 @@ internal sealed class RedlockQuorum
     /// <summary>How many masters have a value that their reply does not identify, such as a third-party
     /// client's.</summary>
     public int UnidentifiedOthers =>
-        _replies.Count(static reply => reply is { Answer: MasterResultCode.HeldByOther, Tag.Bits: 0 });
+        _replies.Count(static reply => reply is { Answer: MasterResultCode.HeldByOther } held && !Identifies(held.Tag));
 
     /// <summary>How much longer one other lease stays on a majority; null if the replies show no such lease. A reply
     /// names a lease by the first eight digits of its id.</summary>
@@ -80,10 +80,19 @@ internal sealed class RedlockQuorum
     /// <summary>The first eight digits of that lease's id.</summary>
     public CacheTag HolderTag => new(VotesOfHolder?.Key ?? 0);
 
+    /// <summary>The tag of the lease that is on the most masters, among those that may be cached.</summary>
+    public CacheTag? CachedLease => _replies.Select(static reply => reply?.Tag)
+        .Where(static tag => tag is { MayBeIdle: true })
+        .GroupBy(static tag => tag)
+        .MaxBy(static votes => votes.Count())?.Key;
+
     private IGrouping<uint, TimeSpan>? VotesOfHolder => _replies.OfType<MasterReply>()
-        .Where(static reply => reply.Tag.Bits != 0)
+        .Where(static reply => Identifies(reply.Tag))
         .GroupBy(static reply => reply.Tag.Bits, static reply => reply.HeldFor)
         .FirstOrDefault(votes => votes.Count() >= Majority);
+
+    /// <summary>All cached leases of one process have the same tag.</summary>
+    private static bool Identifies(CacheTag tag) => tag is { Bits: not 0, MayBeIdle: false };
 
     /// <summary>Whether a master replied and may vote, for or against.</summary>
     public bool HasVoted(int master) => _replies[master]?.Answer

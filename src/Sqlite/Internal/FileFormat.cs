@@ -43,6 +43,7 @@ internal static class FileFormat
         // A file that is read-only says so only when it is written.
         database.Run("UPDATE swept SET fence = fence");
         database.Run(JournalTable.Create);
+        database.Run(RecallTable.Create);
         database.Run("COMMIT");
     }
 

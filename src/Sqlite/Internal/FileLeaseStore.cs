@@ -162,6 +162,10 @@ internal sealed class FileLeaseStore
         return watch;
     }
 
+    public object? GetService(Type serviceType) => serviceType == typeof(ILeaseRecallChannel) ? _watches.Recalls
+        : serviceType.IsInstanceOfType(this) ? this
+        : null;
+
     public async ValueTask<IReadOnlyList<StoreMaster>> AskAsync(CancellationToken cancellationToken = default)
     {
         var start = _time.Monotonic();
@@ -214,6 +218,11 @@ internal sealed class FileLeaseStore
 
     private ValueTask<StoreReply> PlaceNowAsync(LockKey key, StoreEffect effect) => ChangeAsync(key, true, (row, now) =>
     {
+        if (effect.Lease.Tag.MayBeIdle)
+        {
+            _watches.Recalls.Listen(now);
+        }
+
         var reply = row.Place(effect, _process, now);
         return reply.Refusal.Kind == StoreRefusalKind.HeldByOther ? Wait(key, effect, row, now, reply) : reply;
     });

@@ -28,6 +28,9 @@ internal sealed class FileWatchPoller(Guid process, TimeProvider? time = null)
 
     public Guid Process => process;
 
+    /// <summary>The recalls, which are polled with the watches.</summary>
+    public FileRecallChannel Recalls { get; } = new(process);
+
     public FileWatch? Find(LockKey key) => _all.GetValueOrDefault(key);
 
     public IDisposable Begin(LockKey key, Action onFreed, Action onEnd)
@@ -46,9 +49,14 @@ internal sealed class FileWatchPoller(Guid process, TimeProvider? time = null)
     /// <returns>The time until the next check.</returns>
     public TimeSpan Poll(LeaseFile file, TimeSpan now, TimeSpan realTime)
     {
-        if (_all.IsEmpty || realTime - _polledAt < Often / 2)
+        if (_all.IsEmpty && !Recalls.IsListening(now))
         {
-            return _all.IsEmpty ? Timeout.InfiniteTimeSpan : Often;
+            return Timeout.InfiniteTimeSpan;
+        }
+
+        if (realTime - _polledAt < Often / 2)
+        {
+            return Often;
         }
 
         try
@@ -57,6 +65,7 @@ internal sealed class FileWatchPoller(Guid process, TimeProvider? time = null)
             _changedAt = commits == _commits ? _changedAt : realTime;
             _polledAt = realTime;
             Volatile.Write(ref _commits, commits);
+            Recalls.Poll(file, commits, now);
             ScanSlice(file, now, realTime);
         }
         catch (Exception error) when (error is DatabaseException or JsonException)

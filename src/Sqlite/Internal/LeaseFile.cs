@@ -41,6 +41,8 @@ internal sealed class LeaseFile : IDisposable
 
     public JournalTable Journals => field ??= new(_database);
 
+    public RecallTable Recalls => field ??= new(_database);
+
     /// <inheritdoc cref="FileFormat.ReadCreated"/>
     public DateTimeOffset? Created { get; private set; }
 
@@ -187,6 +189,10 @@ internal sealed class LeaseFile : IDisposable
             .With(3, row.IsFree ? null : JsonSerializer.SerializeToUtf8Bytes(row, RowJson.Default.LockRow))
             .Run();
         Journals.Write(key, row);
+        if (row.NewRecall is { } address)
+        {
+            Recalls.Add(address, key);
+        }
     }
 
     /// <summary>Checks the next rows, and deletes those of free locks whose fencing counters are below

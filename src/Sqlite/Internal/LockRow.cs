@@ -26,6 +26,10 @@ internal sealed class LockRow
     [JsonIgnore]
     internal HolderJournal? NewJournal { get; private set; }
 
+    /// <summary>The address of a process that must be asked to return its cached lease, if any.</summary>
+    [JsonIgnore]
+    internal ushort? NewRecall { get; private set; }
+
     /// <summary>The first token of the leases.</summary>
     public long Token { get; set; }
 
@@ -84,8 +88,7 @@ internal sealed class LockRow
         if (joins && effect.Journal is not null && others.Find(each => each.Lease.Service == lease.Service) is { } own)
         {
             // A lock service has one shared lease, so that the next activation finds all of its holders.
-            var refusal = Held(own.Term.Left(now)).Refusal with { Tag = new(lease.Service) };
-            return new(StoreOutcome.Refused, refusal);
+            return Held(own.Term.Left(now), new(lease.Service));
         }
 
         if (joins && others.Find(each => each.Lease.IsSameGroup(lease)) is { } renamed)
@@ -108,7 +111,9 @@ internal sealed class LockRow
         if (!fits || !isNext)
         {
             IsChanged |= !isUpgrade && old is not null && Leases.Remove(old);
-            return Held(others.Count > 0 ? others.Max(each => each.Term.Left(now)) : StoreWaitQueue.MaxPollInterval);
+            return others is [var holder, ..]
+                ? Held(others.Max(each => each.Term.Left(now)), RecallIfCached(holder.Lease))
+                : Held(StoreWaitQueue.MaxPollInterval);
         }
 
         if (!joins && effect.Token.Value <= Fence)
@@ -141,6 +146,11 @@ internal sealed class LockRow
     public StoreReply Extend(in StoreEffect effect, Guid process, TimeSpan now)
     {
         var own = Find(effect.Lease) ?? Find(effect.Old);
+        if (own is not null && effect.IsOfAnotherProcess)
+        {
+            RecallIfCached(own.Lease);
+        }
+
         if (own is null || effect is { Ttl.Ticks: 0, WritesOnlyJournal: false })
         {
             return own is null ? Missing(now) : StoreReply.Done;
@@ -194,6 +204,12 @@ internal sealed class LockRow
             return Missing(now);
         }
 
+        if (effect.IsRevoke)
+        {
+            // The recall stops a client that has cached the lease from giving it to further holders.
+            RecallIfCached(own.Lease);
+        }
+
         Fence += effect.MustRaiseFenceIn(Epoch) ? 1 : 0;
         Leases = effect.WithOthers ? [] : Leases.FindAll(each => each != own);
         IsChanged = true;
@@ -239,6 +255,19 @@ internal sealed class LockRow
     private HolderJournal? JournalFor(in StoreEffect effect, int permits) =>
         new StoreAllocation(default, new(Fence), permits).HasRecorded(effect) ? effect.Batch!.Journal : effect.Journal;
 
+    /// <returns>The tag of the lease if it was recalled; otherwise the default value.</returns>
+    private CacheTag RecallIfCached(LeaseId lease)
+    {
+        if (!lease.Tag.MayBeIdle)
+        {
+            return default;
+        }
+
+        NewRecall = lease.Tag.Address;
+        IsChanged = true;
+        return lease.Tag;
+    }
+
     private bool OthersWait(Guid process) => Line.Exists(each => each.Process != process);
 
     private StoreReply Done(Guid process) => StoreReply.Done with { OthersWait = OthersWait(process) };
@@ -247,7 +276,8 @@ internal sealed class LockRow
         ? Held(other.Term.Left(now))
         : StoreReply.Refused(StoreRefusalKind.Absent, fence: new(Fence));
 
-    private StoreReply Held(TimeSpan left) => StoreReply.Refused(StoreRefusalKind.HeldByOther, left, new(Fence));
+    private StoreReply Held(TimeSpan left, CacheTag tag = default) =>
+        new(StoreOutcome.Refused, new(StoreRefusalKind.HeldByOther, left, new(Fence)) { Tag = tag });
 
     /// <summary>An entry of the wait queue.</summary>
     /// <param name="Process">The id of the waiting process.</param>

@@ -76,7 +76,7 @@ public sealed class CachedLeaseTests(OneSilo silo) : IClassFixture<OneSilo>, IDi
     {
         await using var silos = await ThreeSilos.StartAsync();
         var grain = silos.Grains.GetGrain<ILockGrain>(_key.Value);
-        var observer = new Recalls();
+        var observer = new RecallObserver();
         var reference = silos.Grains.CreateObjectReference<ILockObserver>(observer);
         var held = await grain.AcquireAsync(new AcquireCall { Observer = reference, MayKeep = true });
 
@@ -90,7 +90,7 @@ public sealed class CachedLeaseTests(OneSilo silo) : IClassFixture<OneSilo>, IDi
             async () => await HostAsync() != host, "the key lives elsewhere", TimeSpan.FromMinutes(1));
 
         await grain.AcquireAsync(new AcquireCall { Wait = TimeSpan.FromHours(1) });
-        Assert.Equal(held.Grant.LeaseId, await observer.Recalled.Task.Soon());
+        Assert.Equal(held.Grant.LeaseId, await observer.Recalled.Soon());
 
         async Task<string?> HostAsync() => (await grain.DescribeAsync())!.Member;
     }
@@ -112,19 +112,6 @@ public sealed class CachedLeaseTests(OneSilo silo) : IClassFixture<OneSilo>, IDi
     }
 
     private static LockClient NewClient(OrleansLockService service) => new(service, time: new SimClock());
-
-    private sealed class Recalls : ILockObserver
-    {
-        public TaskCompletionSource<Guid> Recalled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public ValueTask OnGrantedAsync(GrantNotice notice) => ValueTask.CompletedTask;
-
-        public ValueTask OnRecalledAsync(Guid leaseId)
-        {
-            Recalled.TrySetResult(leaseId);
-            return ValueTask.CompletedTask;
-        }
-    }
 
     private sealed class GrantsAlone : ILockObserver
     {

@@ -1,6 +1,7 @@
 using LockActors.Engine;
 using LockActors.Redis.Redlock;
 using LockActors.TestKit;
+using StackExchange.Redis;
 
 namespace LockActors.Redis.Tests;
 
@@ -42,6 +43,18 @@ public sealed class QuorumTests
         Assert.Equal(0, Vote(3, Absent(9), Absent(0), Silent).KnownFence.Value);
 
         static MasterReply Absent(long fence) => new(MasterResultCode.Absent, Fence: new(fence));
+    }
+
+    /// <summary>Each master may have kept another of the leases that one silo has cached.</summary>
+    [Fact]
+    public void Votes_WithTheTagOfACachedLease_NameItsAddressButNoHolder()
+    {
+        RedisValue[] reply = [(int)MasterResultCode.HeldByOther, 1000, 0, CacheTag.Of(7).Bits];
+        var cached = MasterReply.Of(RedisResult.Create(reply), [MasterResultCode.HeldByOther]);
+
+        var split = Vote(3, cached, cached, Yes);
+
+        Assert.Equal((null, 2, CacheTag.Of(7)), (split.Holder, split.UnidentifiedOthers, split.CachedLease));
     }
 
     [Fact]

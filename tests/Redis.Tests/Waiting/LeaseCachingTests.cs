@@ -170,7 +170,8 @@ public sealed class LeaseCachingTests
     {
         var store = rig.Store(change);
         await store.WarmAsync();
-        await Poll.UntilAsync(((ILeaseRecallChannel)store).Listen, "the subscription", LockRequests.Patience);
+        await Poll.UntilAsync(
+            ((ILeaseRecallChannel)store).AllowsCachingWithoutServer, "the subscription", LockRequests.Patience);
         return store;
     }
 

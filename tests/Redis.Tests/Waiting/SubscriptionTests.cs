@@ -107,7 +107,7 @@ public sealed class SubscriptionTests : OneRedisTestBase
     {
         var store = await StoreOverAsync(Plain.Multiplexer);
         var watch = store.WatchOutside(Key, static () => { })!;
-        ((ILeaseRecallChannel)store).Listen();
+        ((ILeaseRecallChannel)store).AllowsCachingWithoutServer();
         await UntilChannelsAsync(AllChannels, 3);
 
         watch.Dispose();
@@ -123,7 +123,7 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await using var connection = await ConnectAsync(relay);
         var store = await StoreOverAsync(connection);
         relay.Withhold();
-        ((ILeaseRecallChannel)store).Listen();
+        ((ILeaseRecallChannel)store).AllowsCachingWithoutServer();
         await relay.UntilWithheldAsync("lock:~");
 
         await ((IAsyncDisposable)store).DisposeAsync();

@@ -258,6 +258,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData(
         "28441120 --only HttpCallers,DirectCallers,Permits,MinHold,Caching,ShortTtls,SecondSilo,ThirdSilo,CallerKills,"
         + "DataLoss,LateMessages,AnyActivation,StoreTimeouts,CoincidingFaults,RealScripts,Crowds,SharingServices")]
+    [InlineData("29081472 --only DirectCallers,Caching,LeaseFile")]
+    [InlineData("29103065 --only DirectCallers,Caching,Redlock")]
+    [InlineData("29216054 --only DirectCallers,Caching,Redlock")]
     [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100477 --only {QuorumWithTwoActivations}")]

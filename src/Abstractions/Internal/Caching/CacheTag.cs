@@ -15,4 +15,7 @@ internal readonly record struct CacheTag(uint Bits)
     public bool MayBeIdle => Bits >> 16 == Cached;
 
     public static CacheTag Of(ushort address) => new((Cached << 16) | address);
+
+    /// <summary>The address of a process with a random id.</summary>
+    public static ushort AddressOf(Guid process) => BitConverter.ToUInt16(process.ToByteArray());
 }

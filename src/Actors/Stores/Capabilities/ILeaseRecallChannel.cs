@@ -9,6 +9,7 @@ internal interface ILeaseRecallChannel
     /// <summary>The address at which this process receives recalls.</summary>
     ushort Address { get; }
 
-    /// <summary>Subscribes to recalls, and returns whether the subscription is active already.</summary>
-    bool Listen();
+    /// <summary>Subscribes to recalls for a process without a server, and returns whether it may cache a lease now.
+    /// Only a single Redis allows that.</summary>
+    bool AllowsCachingWithoutServer() => false;
 }

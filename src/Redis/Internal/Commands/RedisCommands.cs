@@ -156,10 +156,11 @@ internal sealed class RedisCommands(RedisLeaseOptions options)
     }
 
     /// <summary>Asks the process that caches a lease to return it.</summary>
-    public LeaseCommand Recall(LockKey key, CacheTag lease, SharedWaitQueue queue) =>
+    /// <param name="channel">The <see cref="ChannelListener.PrefixOfNames"/>.</param>
+    public LeaseCommand Recall(LockKey key, CacheTag lease, RedisValue channel) =>
         Command(key, new(LeaseVerbs.Recall)
         {
-            [Arg.Channel] = queue.Channel,
+            [Arg.Channel] = channel,
             [Arg.Address] = (int)lease.Address,
             [Arg.Key] = key.Value,
         });

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using StackExchange.Redis;
 
 namespace LockActors.Redis;
@@ -18,6 +20,10 @@ internal sealed class ChannelListener(string name, Action<RedisChannel, RedisVal
     private bool _isClosed;
     private TimeSpan _retryAt;
     private TimeSpan _retry;
+
+    /// <summary>The full name of a process's channel, up to its ticket or address, which a script appends.</summary>
+    public static RedisValue PrefixOfNames(string keyPrefix, int database) =>
+        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{keyPrefix}~"));
 
     /// <summary>Whether Redis has confirmed the subscription on a connection.</summary>
     public bool IsListeningOn(IConnectionMultiplexer? connection) =>

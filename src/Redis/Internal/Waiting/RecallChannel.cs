@@ -8,12 +8,15 @@ internal sealed class RecallChannel
 {
     private readonly ChannelListener _listener;
 
-    public RecallChannel(string prefix, TimeProvider time) =>
-        _listener = new ChannelListener($"{prefix}~{Address}", OnMessage, time);
+    public RecallChannel(string prefix, ushort address, TimeProvider time)
+    {
+        Address = address;
+        _listener = new ChannelListener($"{prefix}~{address}", OnMessage, time);
+    }
 
     public event Action<LockKey>? Wanted;
 
-    public ushort Address { get; } = BitConverter.ToUInt16(RandomBits.Next().ToByteArray());
+    public ushort Address { get; }
 
     /// <summary>Subscribes if necessary, and returns whether Redis has confirmed the subscription.</summary>
     public bool Listen(IConnectionMultiplexer connection) =>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text;
 using StackExchange.Redis;
 
@@ -29,8 +28,7 @@ internal sealed class SharedWaitQueue
     {
         var ticket = $"{RandomBits.Next():N}"[..16];
         Ticket = Encoding.ASCII.GetBytes(ticket);
-        Channel = Encoding.UTF8.GetBytes(
-            string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{prefix}~"));
+        Channel = ChannelListener.PrefixOfNames(prefix, database);
         _listener = new ChannelListener($"{prefix}~{ticket}", OnNotification, time);
     }
 

@@ -69,7 +69,7 @@ internal sealed class ModelConnection : ILeaseStore, ILeaseRecallChannel
     public object? GetService(Type serviceType) =>
         serviceType.IsInstanceOfType(this) ? this : ((ILeaseStore?)_redis)?.GetService(serviceType);
 
-    public bool Listen() => _redis is not null;
+    public bool AllowsCachingWithoutServer() => _redis is not null;
 
     public void Recall(LockKey key) => _link.Notify(() => Wanted?.Invoke(key));
 
