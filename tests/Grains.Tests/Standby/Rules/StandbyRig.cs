@@ -22,7 +22,7 @@ internal sealed class StandbyRig : IDisposable
     private readonly ILeaseStore _lossSource = Substitute.For<ILeaseStore>();
     private readonly ServiceProvider _services;
 
-    /// <param name="peerClock">The clock that times pings and other calls to silos. Default: the system's.</param>
+    /// <param name="peerClock">The clock that times pings and other calls to silos. Default: lived time.</param>
     public StandbyRig(bool isDurable = true, TimeProvider? peerClock = null)
     {
         var details = Substitute.For<ILocalSiloDetails>();
@@ -35,7 +35,7 @@ internal sealed class StandbyRig : IDisposable
             .AddSingleton(all => SiloServices.Create(Substitute.For<IGrainRuntime>(), _clock, store, all))
             .AddSingleton<StandbyReferences>().AddSingleton<StoreMismatches>().AddSingleton<CrashedSilos>()
             .AddSingleton<PeerSilos>().AddSingleton<OutdatedSilos>().AddSingleton<StandbyCallFilter>()
-            .AddSingleton(new SystemClock(peerClock ?? TimeProvider.System))
+            .AddSingleton(new SystemClock(peerClock ?? LivedTimeProvider.Instance))
             .AddSingleton<IGrainReferenceRuntime>(new FakeReferenceRuntime([]))
             .AddSingleton(all => new DataLossGuard(all) { Time = GuardClock })
             .AddSingleton<StandbyActors>().AddSingleton<StandbyAdmission>().AddSingleton<KeyLocator>()
