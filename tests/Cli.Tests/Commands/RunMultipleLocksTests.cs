@@ -34,7 +34,7 @@ public sealed class RunMultipleLocksTests(SharedServer shared) : IClassFixture<S
     public async Task Command_WhenOneLockIsLost_IsStopped_AndTheOtherIsFree()
     {
         using var run = Started.LockCtl(
-            _server.Address, "run", _a, "--and", _b, "--ttl", "3s", "--", "sh", "-c", "echo up; exec sleep 995");
+            _server.Address, "run", _a, "--and", _b, "--ttl", "12s", "--", "sh", "-c", "echo up; exec sleep 995");
         Assert.Equal("up", await run.ReadLineAsync());
 
         Assert.Equal(RevokeOutcome.Revoked, await _server.Service.RevokeAsync(_b));

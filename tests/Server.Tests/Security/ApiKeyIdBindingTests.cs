@@ -4,6 +4,7 @@ using LockActors.Actors;
 using LockActors.Client.Http;
 using LockActors.TestKit;
 using LockActors.Wire;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace LockActors.Server.Tests.Security;
 
@@ -15,8 +16,9 @@ public sealed class ApiKeyIdBindingTests : IAsyncLifetime
 
     private readonly Keys _keys = new();
 
-    /// <summary>Its time stands still: waiters that are not connected keep their places and their grants.</summary>
-    private readonly LocalLockService _service = new(time: new SimClock());
+    /// <summary>It stands still: waiters that are not connected keep their places and their grants.</summary>
+    private readonly SimClock _clock = new();
+    private LocalLockService _service = null!;
     private string _otherKey = "";
     private RunningServer _server = null!;
     private HttpLockService _victim = null!;
@@ -25,7 +27,9 @@ public sealed class ApiKeyIdBindingTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _otherKey = _keys.Add(new ApiKeyEntry { Name = "other", Role = ApiRole.Lock });
-        _server = await RunningServer.StartAsync(_service, settings: _keys.Settings);
+        _service = new(time: _clock);
+        _server = await RunningServer.StartAsync(
+            _service, services: services => services.AddSingleton<TimeProvider>(_clock), settings: _keys.Settings);
         _victim = PatientHttp.Connect(_server.Address, _keys.Locker);
         _other = PatientHttp.Connect(_server.Address, _otherKey);
     }
