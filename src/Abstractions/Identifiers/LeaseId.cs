@@ -67,6 +67,13 @@ public readonly record struct LeaseId
         ? OfProcess((ushort)(Halves.GetElement(1) + 1))
         : FromHalves(Halves.WithElement(1, Halves.GetElement(1) + 1));
 
+    /// <summary>Another id of the same kind and tag, for a grant whose first write has failed.</summary>
+    /// <param name="sharesReaders">Whether the store keeps several shared leases for a lock. It tells by the first half
+    /// of their ids that both writes are for one. Otherwise that half changes too, because a Redlock master may have
+    /// marked it as removed, and would refuse to get a copy of the lease.</param>
+    internal LeaseId ForRewrite(bool sharesReaders) =>
+        sharesReaders ? Next() : FromHalves(Next().Halves + Vector128.Create(1UL << 32, 0));
+
     private Vector128<ulong> Halves => Unsafe.BitCast<Guid, Vector128<ulong>>(_bits);
 
     /// <summary>Creates a random lease id with the system's cryptographic generator.</summary>

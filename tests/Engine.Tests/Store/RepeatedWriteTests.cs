@@ -63,8 +63,24 @@ public sealed class RepeatedWriteTests
 
         var grant = RunFor(0.05).To(1, AnswerKind.Granted);
 
-        Assert.NotEqual(Some.Lease(1).In(first.Lease, permits: 1), grant.Lease);
-        Assert.True(grant.Lease.IsIn(first.Lease));
+        Assert.NotEqual(Some.Lease(1).In(Writes[^1].Lease, permits: 1), grant.Lease);
+        Assert.True(grant.Lease.IsIn(Writes[^1].Lease));
+    }
+
+    /// <summary>A Redlock master that has removed the first write gets no lease whose id begins alike.</summary>
+    [Theory]
+    [InlineData(LockMode.Exclusive)]
+    [InlineData(LockMode.Shared)]
+    [InlineData(LockMode.Semaphore)]
+    public void Write_AfterAFailure_KeepsOnlyTheFirstEightDigitsOfItsId(LockMode mode)
+    {
+        var first = FailFirstWrite(mode).Lease.Reveal();
+
+        RunFor(0.05).To(1, AnswerKind.Granted);
+
+        var second = Writes[^1].Lease.Reveal();
+        Assert.Equal(first[..8], second[..8]);
+        Assert.NotEqual(first[8..16], second[8..16]);
     }
 
     [Theory]
