@@ -52,7 +52,7 @@ internal sealed class Outages(World world)
 
     private Excuse? ExcuseOf(Fault fault, Caller caller, bool isAcquire)
     {
-        var isOfProcess = fault.Kind != Switch.StoreCuts;
+        var isOfProcess = fault.Kind is not (Switch.StoreCuts or Switch.LookupStalls);
         var hitsCaller = fault.Victim == caller.Node;
         var hitsServer = caller.Servers.Any(server => server == fault.Victim || server == fault.Peer);
         return fault switch
