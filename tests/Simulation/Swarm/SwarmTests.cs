@@ -76,6 +76,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
         + "AnyActivation,CoincidingFaults,FaultsAfterRecovery")]
     [InlineData("29862261 --only RepeatedMessages")]
     [InlineData("29883804 --only Permits,Caching,RepeatedMessages")]
+    [InlineData("28665978 --only Readers,Upgrades,Revokes")]
     [InlineData("29230464 --only SharedScopes,Handoffs,SecondSilo,ThirdSilo,LookupStalls")]
     [InlineData("29230487 --only NestedScopes,SecondSilo,LookupStalls")]
     [InlineData(

@@ -19,9 +19,17 @@ internal sealed class OrderRule(World world, History history)
         }
     }
 
-    private static bool WasPassed(Claim waiter, Claim grant) =>
+    private bool WasPassed(Claim waiter, Claim grant) =>
         waiter.Saved is null && waiter.ConflictsWith(grant) && waiter.AskedAt + History.Lag < grant.AskedAt
-        && grant.AnsweredAt + History.Lag < TimeMath.Earlier(waiter.AnsweredAt, waiter.AskedAt + waiter.Options.Wait);
+        && grant.AnsweredAt + History.Lag < TimeMath.Earlier(waiter.AnsweredAt, waiter.AskedAt + waiter.Options.Wait)
+        && !WasReaderRevoked(waiter, before: grant.AnsweredAt);
+
+    /// <summary>An upgrade leaves the queue with its reader, although its caller learns that only at its next poll.
+    /// </summary>
+    private bool WasReaderRevoked(Claim waiter, TimeSpan before) =>
+        waiter is { Reader: { } reader, WasGranted: false } && history.Revokes.Exists(revoke =>
+            revoke.HasSucceeded && (revoke.Token ?? reader.Token) == reader.Token
+            && reader.AskedAt < revoke.AnsweredAt && revoke.AskedAt < before);
 
     private bool IsReentry(Claim grant) => history.Claims.Exists(other => other != grant && other.HasHolderOf(grant)
         && other.WasGranted && other.AskedAt < grant.AnsweredAt
