@@ -120,7 +120,7 @@ public enum CatchUpRule
     /// <summary>Repair: it does not outlast the wait of a copier.</summary>
     WaitForRepairs,
 
-    /// <summary>Repair: it replaces no other lease and no foreign value.</summary>
+    /// <summary>Repair: it replaces no later lease and no foreign value.</summary>
     RepairSparesOtherValues,
 
     /// <summary>Repair: it does not undo a rename.</summary>

@@ -133,6 +133,42 @@ public sealed class RepairTests
         Assert.Equal(next.Lease.Reveal(), await rig.Server.GetAsync(Key));
     }
 
+    /// <summary>The process that ended the other lease has exited before its repair. A lease with a higher token may
+    /// still be gaining its majority.</summary>
+    [RedisTheory]
+    [InlineData(0, true)]
+    [InlineData(2, false)]
+    public async Task Repair_OfAMasterWithALeaseOfOthers_ReplacesItOnlyIfItIsEarlier(int other, bool isReplaced)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        var left = Commands.Place("k", LeaseWrites.Of(other) with { Ttl = Lease.Ttl });
+        var granted = Commands.Place("k", Lease);
+        await WriteAsync(GuardsOf(store).Take(1), left);
+        await WriteAsync(GuardsOf(store).Skip(1), granted);
+
+        await RepairAsync(store, granted);
+
+        Assert.Equal((isReplaced ? granted : left).Lease.Reveal(), await rig.Server.GetAsync(Key));
+    }
+
+    /// <summary>Its holder may not know that a restart has cost it the majority, and only this vote keeps others out.
+    /// </summary>
+    [RedisFact]
+    public async Task Repair_OfALeaseWithoutAMajority_LeavesAnEarlierOneInPlace()
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var store = await OpenAsync(rig);
+        var earlier = Commands.Place("k", LeaseWrites.Of(0) with { Ttl = Lease.Ttl });
+        var granted = Commands.Place("k", Lease);
+        await WriteAsync(GuardsOf(store).Take(1), earlier);
+        await WriteAsync(GuardsOf(store).Skip(2), granted);
+
+        await RepairAsync(store, granted);
+
+        Assert.Equal(earlier.Lease.Reveal(), await rig.Server.GetAsync(Key));
+    }
+
     /// <summary>Another activation's claim has reached only the first master. It can still win until the owner has
     /// written the lease again.</summary>
     [RedisTheory]

@@ -38,6 +38,7 @@ internal sealed class LeaseRepair(CatchUpSimulation run, MasterLink[] links, Mas
 
     private bool MayReplace(LockReading seen, LockReading latest) => seen switch
     {
+        { IsLease: true } when CounterOf(seen) < won.Token => true,
         { IsFree: false } =>
             (seen.Value == won.Lease || seen.Value == won.Replaces) && CounterOf(seen) <= CounterOf(latest),
         _ when FenceRecord.IsBareCounter(seen.Fence) => CounterOf(seen) < won.Token,

@@ -265,6 +265,9 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData("29103065 --only DirectCallers,Caching,Redlock")]
     [InlineData("29216054 --only DirectCallers,Caching,Redlock")]
     [InlineData("29227197 --only DirectCallers,StoreTimeouts,Redlock,MasterRestarts")]
+    [InlineData(
+        "29109408 --only ProtocolCallers,DirectCallers,Upgrades,Permits,Caching,ShortTtls,SecondSilo,ThirdSilo,"
+        + "Shutdowns,DataLoss,LateMessages,AnyActivation,ClockErrors,FaultsAfterRecovery,Redlock,MasterRestarts")]
     [InlineData($"3100317 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100382 --only {QuorumWithTwoActivations}")]
     [InlineData($"3100477 --only {QuorumWithTwoActivations}")]

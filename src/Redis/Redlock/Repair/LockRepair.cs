@@ -1,7 +1,7 @@
 namespace LockActors.Redis.Redlock;
 
-/// <summary>Gives one master (the target) the state of a lock that a majority has. It removes only leases that this
-/// process has written, and writes only a lease that this process has granted or renewed.</summary>
+/// <summary>Gives one master (the target) the state of a lock that a majority has. It writes only a lease that this
+/// process has granted or renewed, and removes only an earlier lease, or one that this process has written.</summary>
 /// <param name="others">The other masters of the quorum.</param>
 internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, RedisCommands commands, TimeSpan timeout)
 {
@@ -41,18 +41,19 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
         }
 
         MasterState[] states = [.. readings.OfType<MasterState>()];
-        if (!superseded.IsNone && IsMissingOnMajority(superseded, states))
+        var wanted = needsLease ? missed.Lease : superseded;
+        var votes = Array.FindAll(states, state => state.Held == wanted.Reveal() && state.IsLease);
+        var ended = superseded.IsNone ? EarlierLeaseOf(seen, votes) : superseded;
+        if (!ended.IsNone && IsMissingOnMajority(ended, states))
         {
             // The removal fails if the lease has been extended or written again since it was read.
-            var removal = commands.Remove(missed.Key, superseded, seen.Left, seen.Counter.Value);
+            var removal = commands.Remove(missed.Key, ended, seen.Left, seen.Counter.Value);
             await target.Master.RunAsync(removal, timeout).ConfigureAwait(false);
             return hasRemoved
                 ? RepairOutcome.Incomplete
                 : await RunAsync(missed, hasRemoved: true).ConfigureAwait(false);
         }
 
-        var wanted = needsLease ? missed.Lease : superseded;
-        var votes = Array.FindAll(states, state => state.Held == wanted.Reveal() && state.IsLease);
         if (votes.Length < Majority)
         {
             return IsMissingOnMajority(wanted, states) ? RepairOutcome.Complete : RepairOutcome.Incomplete;
@@ -74,6 +75,14 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
         var state = await other.Master.LoadAsync(load, timeout).ConfigureAwait(false);
         return other.Status == VoterStatus.Voter ? state : null;
     }
+
+    /// <summary>The target's lease if a majority has a later one, or none. It has ended, but the process that missed
+    /// its removal here may have exited.</summary>
+    private LeaseId EarlierLeaseOf(MasterState seen, MasterState[] votes) =>
+        votes.Length >= Majority && seen.IsLease && seen.Counter < FenceRecord.FirstTokenOf(votes[0].Fence)
+        && LeaseId.TryParse(seen.Held, out var earlier)
+            ? earlier
+            : default;
 
     /// <summary>A placeholder may stand for the lease.</summary>
     private bool IsMissingOnMajority(LeaseId lease, MasterState[] states) =>
