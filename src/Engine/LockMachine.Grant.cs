@@ -24,7 +24,7 @@ public sealed partial class LockMachine
 
         _granting = granting;
         granting.MayCache = LeaseCacheState.IsAskedBy(granting.Request) && NextWaiter is null
-            && (_caching ??= new()).TryAllow(granting, Address, _limits, Now);
+            && Caching.TryAllow(granting, Address, _limits, Now);
 
         // If the store refuses a waiter, it refuses every try-acquire behind it as well.
         _refusable = new(_queue.LastNumber, granting.NoWait ? granting.Request : null);

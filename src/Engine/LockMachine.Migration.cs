@@ -215,7 +215,7 @@ public sealed partial class LockMachine
 
         if (left.Keeper is { } cacheOwner)
         {
-            (_caching ??= new()).Begin(cacheOwner, _lease.GrantedAt, IsDurable);
+            Caching.Begin(cacheOwner, _lease.GrantedAt, IsDurable);
         }
     }
 

@@ -3,13 +3,15 @@ namespace LockActors.Engine;
 /// <summary>The state of lease caching. A client may keep a released lease for its next holder. The machine does not
 /// know whether such a lease is in use, so it counts it as held, and recalls it when another request needs
 /// it.</summary>
-internal sealed class LeaseCacheState
+/// <param name="hasWaitQueue">Whether the store tells a waiting process of a release.</param>
+internal sealed class LeaseCacheState(bool hasWaitQueue)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long another process has to acquire a lock that it has recalled.</summary>
-    private static readonly TimeSpan YieldTime = TimeSpan.FromMilliseconds(20);
+    /// <summary>How long another process has to acquire a lock that it has recalled. Without a wait queue, it needs
+    /// several polls to find a busy lock free.</summary>
+    private readonly TimeSpan _yieldTime = hasWaitQueue ? TimeSpan.FromMilliseconds(20) : TimeSpan.FromSeconds(4);
 
     private TimeSpan _yieldUntil = LongAgo;
     private bool _isWantedElsewhere;
@@ -92,7 +94,7 @@ internal sealed class LeaseCacheState
 
     public void OnWantedElsewhere(TimeSpan now)
     {
-        _yieldUntil = now + YieldTime;
+        _yieldUntil = now + _yieldTime;
         _isWantedElsewhere = IsCached;
     }
 
@@ -109,7 +111,7 @@ internal sealed class LeaseCacheState
     public void End(TimeSpan now)
     {
         _pauseEndsAt = IsCached ? now + CachedLease.Rest : _pauseEndsAt;
-        _yieldUntil = _isWantedElsewhere ? now + YieldTime : _yieldUntil;
+        _yieldUntil = _isWantedElsewhere ? now + _yieldTime : _yieldUntil;
         IsCached = false;
         Owner = null;
         Since = null;

@@ -371,22 +371,40 @@ internal sealed class RedlockLeaseStore
             Demand(key, effect.Lease.Tag);
         }
 
-        var round = RedlockRound.Start(_masters, _commands.Extend(key, effect, MissingLeasePolicy.Refuse), timeout);
+        var verification = _commands.Extend(key, effect, MissingLeasePolicy.Refuse);
+        var round = await RunVerificationAsync(verification, timeout).ConfigureAwait(false);
+        if (round.Read(static quorum => quorum.MayHaveCrossedRemoval))
+        {
+            round = await RunVerificationAsync(verification, timeout).ConfigureAwait(false);
+        }
+
         if (await round.IsWonAsync().ConfigureAwait(false))
         {
             return StoreReply.Done;
         }
 
-        if (!round.Read(static quorum => quorum.IsCertainlyRefused && quorum.KnownFence == quorum.HighestFence))
+        if (round.Read(static quorum => quorum.IsCertainlyRefused))
+        {
+            return StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence));
+        }
+
+        var lacking = round.Read(quorum => _masters.Where((_, at) => quorum.HasDenied(at)).ToArray());
+        return StoreReply.Unanswered(
+            Why([.. round.Causes, .. lacking.Select(static master => $"{master.Name} lacks the lease")]));
+    }
+
+    private async Task<RedlockRound> RunVerificationAsync(LeaseCommand verification, TimeSpan timeout)
+    {
+        var round = RedlockRound.Start(_masters, verification, timeout);
+        if (!await round.IsWonAsync().ConfigureAwait(false)
+            && !round.Read(static quorum => quorum.IsCertainlyRefused && quorum.KnownFence == quorum.HighestFence))
         {
             // A master that is down, or lacks the fencing counter, can decide the round before a majority has shown
             // that the lease has ended.
             await round.AllRepliesAsync().ConfigureAwait(false);
         }
 
-        return round.Read(static quorum => quorum.IsCertainlyRefused)
-            ? StoreReply.Refused(StoreRefusalKind.Absent, fence: round.Read(static quorum => quorum.KnownFence))
-            : Unanswered(round);
+        return round;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -54,6 +54,11 @@ internal sealed class RedlockQuorum
     public bool IsSplitWithoutFailure => _done > 0 && Others > 0
         && !_replies.Any(static reply => reply?.Answer is null or MasterResultCode.Unknown or MasterResultCode.Missing);
 
+    /// <summary>Whether only a master without a vote could decide a verification, because the others disagree. They do
+    /// so for a moment whenever the lease is removed.</summary>
+    public bool MayHaveCrossedRemoval =>
+        _done > 0 && !IsWon && !IsCertainlyRefused && Enumerable.Range(0, _replies.Length).Any(HasDenied);
+
     /// <summary>Why masters did not vote or answer.</summary>
     public IReadOnlyList<string> Causes => [.. _replies.Select(static reply => reply?.Cause).OfType<string>()];
 
@@ -117,6 +122,9 @@ internal sealed class RedlockQuorum
 
     /// <summary>Whether a master definitely did not accept the lease, so that it needs no cleanup.</summary>
     public bool HasRefused(int master) => _replies[master] is { IsRefusal: true };
+
+    /// <summary>Whether a master has voted against the change.</summary>
+    public bool HasDenied(int master) => HasVoted(master) && HasRefused(master);
 
     /// <summary>Whether a master may lack the change although it has a vote.</summary>
     public bool HasMissed(int master) => _replies[master]?.Answer

@@ -33,7 +33,7 @@ public sealed class TimedStateTests
     public void Caching_AfterEachRecallByAnotherProcess_IsSuspendedFromTheRecallAndFromTheReturn()
     {
         var yield = TimeSpan.FromMilliseconds(20);
-        var cache = new LeaseCacheState();
+        var cache = new LeaseCacheState(hasWaitQueue: true);
         foreach (var start in Rounds)
         {
             cache.Begin(this, start, hasThirdPartyClients: false);
@@ -51,7 +51,7 @@ public sealed class TimedStateTests
     [InlineData(0, true)]
     public void Caching_BesideThirdPartyClients_GetsANewPeriodOnlyAfterAWholePause(long ticks, bool isNew)
     {
-        var cache = new LeaseCacheState();
+        var cache = new LeaseCacheState(hasWaitQueue: true);
         cache.Begin(this, Rounds[0], hasThirdPartyClients: true);
         var returned = Rounds[0] + TimeSpan.FromSeconds(9);
         cache.End(returned);
@@ -65,7 +65,7 @@ public sealed class TimedStateTests
     [Fact]
     public void CachedLease_AfterEachUnansweredRecall_IsReliedOnUntilThatRecallTimesOut()
     {
-        var cache = new LeaseCacheState();
+        var cache = new LeaseCacheState(hasWaitQueue: true);
         var waiter = Waiter.Rent(new(1), Some.LockRequest(2, wait: 60), Some.Lease(2), service: 0, Rounds[0]);
         cache.Begin(this, Rounds[0], hasThirdPartyClients: false);
         foreach (var start in Rounds)

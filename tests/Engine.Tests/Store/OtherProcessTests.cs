@@ -114,6 +114,24 @@ public class OtherProcessTests
         Assert.False(rig.Acquire(2, keeper: client).Only(AnswerKind.Granted).MayKeep);
     }
 
+    /// <summary>Without a wait queue, the other process learns of the release only at one of its next polls.</summary>
+    [Theory]
+    [InlineData(true, 0.03, true)]
+    [InlineData(false, 3.9, false)]
+    [InlineData(false, 4.1, true)]
+    public void Caching_AfterARecall_ResumesOnceTheOtherProcessHasHadItsChance(
+        bool hasWaitQueue, double seconds, bool resumes)
+    {
+        var (rig, client) = (new Rig(sharesReaders: hasWaitQueue), new object());
+        rig.Acquire(1, keeper: client);
+        rig.WantedElsewhere();
+        rig.Release(1);
+
+        rig.Freeze(seconds);
+
+        Assert.Equal(resumes, rig.Acquire(2, keeper: client).Only(AnswerKind.Granted).MayKeep);
+    }
+
     [Fact]
     public void SharedLease_WhenItsLongestReaderLeaves_IsShortenedToTheNextLongest()
     {

@@ -1,3 +1,4 @@
+using LockActors.Actors;
 using LockActors.Engine;
 using LockActors.Redis.Redlock;
 using LockActors.TestKit;
@@ -51,6 +52,31 @@ public sealed class UnequalMastersTests
         var reply = await store.ExtendAsync("k", LeaseWrites.Of(1) with { Verb = StoreVerb.Extend, Ttl = default });
 
         Assert.Equal(StoreRefusalKind.Absent, reply.Refusal.Kind);
+    }
+
+    /// <summary>The release of another process reaches the second master just after the verification.</summary>
+    [RedisTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Verification_ThatFindsTheLeaseOnOneOfTwoMasters_AwaitsARelease(bool isReleased)
+    {
+        await using var rig = await RedisRig.StartAsync(3);
+        var store = rig.Store();
+        await rig.UntilEveryMasterVotesAsync(store);
+        var lease = LeaseWrites.Of(1);
+        await rig.Servers[0].AskAsync("ACL SETUSER default -@scripting");
+        await rig.Servers[1].AskAsync($"SET lock:k {lease.Lease.Reveal()} PX 600000");
+        await rig.Servers[2].AskAsync("CLIENT PAUSE 600000 WRITE");
+        var calls = ((RedlockLeaseStore)store).Voters[1].Master.Changes;
+
+        var verifying = store.ExtendAsync("k", lease with { Verb = StoreVerb.Extend, Ttl = default });
+        await Poll.UntilAsync(() => calls.Count == 0, "the second master's vote", LockRequests.Patience);
+        await rig.Servers[1].AskAsync(isReleased ? "DEL lock:k" : "PING");
+        await rig.Servers[2].AskAsync("CLIENT UNPAUSE");
+
+        var reply = await verifying;
+        Assert.Equal(isReleased ? StoreOutcome.Refused : StoreOutcome.Failed, reply.Outcome);
+        Assert.Equal(!isReleased, reply.Cause?.Contains("lacks the lease", StringComparison.Ordinal) == true);
     }
 
     [RedisFact]
