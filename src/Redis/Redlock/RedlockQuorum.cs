@@ -54,8 +54,8 @@ internal sealed class RedlockQuorum
     public bool IsSplitWithoutFailure => _done > 0 && Others > 0
         && !_replies.Any(static reply => reply?.Answer is null or MasterResultCode.Unknown or MasterResultCode.Missing);
 
-    /// <summary>Whether only a master without a vote could decide a verification, because the others disagree. They do
-    /// so for a moment whenever the lease is removed.</summary>
+    /// <summary>Whether the votes of a verification disagree, and only a silent master could decide it. They disagree
+    /// for a moment whenever the lease is removed.</summary>
     public bool MayHaveCrossedRemoval =>
         _done > 0 && !IsWon && !IsCertainlyRefused && Enumerable.Range(0, _replies.Length).Any(HasDenied);
 
@@ -85,7 +85,7 @@ internal sealed class RedlockQuorum
     /// <summary>The first eight digits of that lease's id.</summary>
     public CacheTag HolderTag => new(VotesOfHolder?.Key ?? 0);
 
-    /// <summary>The tag of the lease that is on the most masters, among those that may be cached.</summary>
+    /// <summary>The tag of the cached lease that is on the most masters; null if no master has one.</summary>
     public CacheTag? CachedLease => _replies.Select(static reply => reply?.Tag)
         .Where(static tag => tag is { MayBeIdle: true })
         .GroupBy(static tag => tag)

@@ -161,8 +161,9 @@ internal static class LeaseVerbs
         IsVote = true,
     };
 
-    /// <summary>Asks the process that caches a lease to return it.</summary>
-    public static readonly LeaseVerb Recall = new("RECALL", 'W', LockAndWaitQueue, [Channel, Address, Key])
+    /// <summary>Asks the process that caches a lease to return it. It declares no wait queue, whose key an ACL for a
+    /// quorum may forbid.</summary>
+    public static readonly LeaseVerb Recall = new("RECALL", 'W', LockAndFence, [Channel, Address, Key])
     {
         Name = nameof(Recall),
         Answers = [Done],

@@ -44,6 +44,20 @@ public sealed class QuorumRecallTests : IAsyncLifetime
     }
 
     [RedisFact]
+    public async Task Recall_ByAUserWithoutTheKeyOfTheWaitQueue_IsHeard()
+    {
+        await CacheAsync();
+        foreach (var server in Rig.Servers)
+        {
+            await server.AskAsync("ACL SETUSER default resetkeys ~Shop* ~{Shop*}:fence");
+        }
+
+        await Rig.Service(OtherSettings.Apply).TryAsync(Key);
+
+        Assert.Equal(Key, await _wanted.Task.Soon());
+    }
+
+    [RedisFact]
     public async Task Dispose_OfTheStore_LeavesNoSubscription()
     {
         var store = await CacheAsync();
