@@ -8,6 +8,9 @@ namespace LockActors.Packages;
 [Collection(PackedCollection.Name)]
 public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output) : IClassFixture<TenantShopRun>
 {
+    private const string ThreadPoolStall = "warning Orleans 86528487";
+    private const string SilentSilo = "warning LockActors 7001";
+
     private static readonly string[] ExpectedWarnings =
     [
         // The silos tolerate many missed probes, so that a busy machine does not get them declared dead.
@@ -70,8 +73,14 @@ public sealed class TenantShopTests(TenantShopRun run, ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Replace_WhenGraceful_LogsNoUnexpectedWarningOfLockActors() =>
-        Assert.Empty(NamesOf(Counts(), "warning LockActors ").Except(ExpectedWarnings));
+    public void Replace_WhenGraceful_LogsNoUnexpectedWarningOfLockActors()
+    {
+        var counts = Counts();
+
+        // A silo whose threads stall for over a second is silent, and that must be reported.
+        string[] expected = counts.ContainsKey(ThreadPoolStall) ? [.. ExpectedWarnings, SilentSilo] : ExpectedWarnings;
+        Assert.Empty(NamesOf(counts, "warning LockActors ").Except(expected));
+    }
 
     [SkippableTheory]
     [InlineData("Moq")]
