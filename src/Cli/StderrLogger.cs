@@ -85,6 +85,7 @@ internal sealed class StderrLogger<T>(
             // The command reports these outcomes itself.
             case "GivenUp" or "NotReleased" or "NotRevoked":
             case "NotUndone" when _triesAgain:
+            case "ReleaseThrew" when _isLost:
                 return "";
             default:
                 return null;

@@ -58,6 +58,18 @@ public sealed class OutageTests
     }
 
     [Fact]
+    public void Release_ThatThrows_IsToldUnlessTheLockWasLost()
+    {
+        var log = new StderrLogger<LockClient>(_said.Add, () => null, new SimClock());
+
+        Log(log, "ReleaseThrew");
+        Log(log, "LockLost");
+        Log(log, "ReleaseThrew");
+
+        Assert.Equal(["ReleaseThrew as the library says it", "LockLost as the library says it"], _said);
+    }
+
+    [Fact]
     public void Renewal_ThatFails_IsToldWithWhatIsLeft()
     {
         var log = new StderrLogger<LockClient>(_said.Add, () => "Connection refused", new SimClock());
