@@ -176,6 +176,38 @@ public sealed class SubscriptionTests : OneRedisTestBase
         await UntilChannelsAsync(QueueChannel, 0);
     }
 
+    /// <summary>Redis closes a connection whose channel is forbidden. The client library subscribes once more on the
+    /// next one, and gives up when that is refused.</summary>
+    [RedisFact]
+    public async Task Channels_ThatRedisForbidsForAWhile_AreSubscribedToAgain()
+    {
+        var clock = new SimClock();
+        var store = await StoreOverAsync(await Rig.ConnectAsync(), clock);
+        var recalls = (ILeaseRecallChannel)store;
+        await WaitOnceAsync(store);
+        await Poll.UntilAsync(recalls.AllowsCachingWithoutServer, "the recall channel", LockRequests.Patience);
+        await UntilChannelsAsync(QueueChannel, 2);
+
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "resetchannels");
+        await Poll.UntilAsync(
+            async () => $"{await Plain.ExecuteAsync("INFO", "errorstats")}".Contains("NOPERM", StringComparison.Ordinal),
+            "the refusal",
+            LockRequests.Patience);
+        Assert.False(recalls.AllowsCachingWithoutServer());
+        await Plain.ExecuteAsync("ACL", "SETUSER", "default", "allchannels");
+
+        await Poll.UntilAsync(
+            async () =>
+            {
+                clock.Advance(TimeSpan.FromSeconds(1));
+                await WaitOnceAsync(store);
+                return recalls.AllowsCachingWithoutServer()
+                    && (await Plain.ExecuteAsync("PUBSUB", "CHANNELS", QueueChannel)).Length == 2;
+            },
+            "both channels",
+            LockRequests.Patience);
+    }
+
     [RedisFact]
     public async Task Watch_AfterRedisRefusedASubscription_SubscribesOnlyAfterAPause()
     {

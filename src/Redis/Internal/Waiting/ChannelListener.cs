@@ -21,13 +21,15 @@ internal sealed class ChannelListener(string name, Action<RedisChannel, RedisVal
     private TimeSpan _retryAt;
     private TimeSpan _retry;
 
+    private TimeSpan NextRetry => _retry < LongestRetry ? 2 * _retry : _retry;
+
     /// <summary>The full name of a process's channel, up to its ticket or address, which a script appends.</summary>
     public static RedisValue PrefixOfNames(string keyPrefix, int database) =>
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{keyPrefix}~"));
 
-    /// <summary>Whether Redis has confirmed the subscription on a connection.</summary>
+    /// <summary>Whether the subscription is active on a connection.</summary>
     public bool IsListeningOn(IConnectionMultiplexer? connection) =>
-        _subscription is { Confirmation.IsCompletedSuccessfully: true } active && active.Connection == connection;
+        _subscription is { IsActive: true } active && active.Connection == connection;
 
     /// <summary>Subscribes if necessary.</summary>
     /// <returns>The subscription, or null after <see cref="Close"/>.</returns>
@@ -44,9 +46,9 @@ internal sealed class ChannelListener(string name, Action<RedisChannel, RedisVal
             {
                 Subscribe(connection, FirstRetry);
             }
-            else if (_subscription.Confirmation.IsFaulted && _retryAt <= time.Monotonic())
+            else if (_subscription.HasFailed && _retryAt <= time.Monotonic())
             {
-                Subscribe(connection, _retry < LongestRetry ? 2 * _retry : _retry);
+                Subscribe(connection, _subscription.Confirmation.IsFaulted ? NextRetry : FirstRetry);
             }
 
             return _subscription;

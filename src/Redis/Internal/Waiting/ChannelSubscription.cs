@@ -29,6 +29,14 @@ internal sealed class ChannelSubscription : IDisposable
     /// <summary>Completes when Redis has confirmed the subscription, and fails if Redis has not.</summary>
     public Task Confirmation { get; }
 
+    /// <summary>Whether Redis has confirmed the subscription, and still has it. After a reconnect, the client library
+    /// subscribes only once more, which Redis may refuse.</summary>
+    public bool IsActive =>
+        Confirmation.IsCompletedSuccessfully && Connection.GetSubscriber().SubscribedEndpoint(_channel) is not null;
+
+    /// <summary>Whether the subscription was never confirmed, or has been lost since.</summary>
+    public bool HasFailed => Confirmation.IsCompleted && !IsActive;
+
     /// <summary>Unsubscribes in the background.</summary>
     public void Dispose() => BackgroundWork.Watch(BackgroundWork.Detach(UnsubscribeAsync), Ignore);
 

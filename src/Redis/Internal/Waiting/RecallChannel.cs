@@ -18,9 +18,8 @@ internal sealed class RecallChannel
 
     public ushort Address { get; }
 
-    /// <summary>Subscribes if necessary, and returns whether Redis has confirmed the subscription.</summary>
-    public bool Listen(IConnectionMultiplexer connection) =>
-        _listener.Listen(connection) is { Confirmation.IsCompletedSuccessfully: true };
+    /// <summary>Subscribes if necessary, and returns whether the subscription is active.</summary>
+    public bool Listen(IConnectionMultiplexer connection) => _listener.Listen(connection) is { IsActive: true };
 
     /// <summary>Ends the recalls for good.</summary>
     public void Close() => _listener.Close();
