@@ -36,6 +36,12 @@ public sealed partial class LockMachine
             }
         }
 
+        // Without a journal, the next activation would take a shared lease for one with unknown holders.
+        foreach (var waiter in _queue.All.Where(waiter => waiter.Lease.IsOfGroup && !RecordsHolders))
+        {
+            RemoveFailedWrite(waiter);
+        }
+
         return Finish();
     }
 

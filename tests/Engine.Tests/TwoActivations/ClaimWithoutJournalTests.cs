@@ -68,6 +68,24 @@ public sealed class ClaimWithoutJournalTests
         Assert.Equal(own, _key.Run(_standby, static rig => rig.Cancel(2)).To(3, AnswerKind.Granted).Lease);
     }
 
+    /// <summary>The next activation could not tell that this lease has no holder.</summary>
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Waiter_ThatMovesOnAfterItsWriteHasFailed_LeavesNoLease(LockMode mode)
+    {
+        _grain.Acquire(1, wait: 60, mode: mode, limit: mode == LockMode.Semaphore ? 2 : 0);
+        _key.Store.Apply(_grain.Effect, _key.Now);
+        _grain.Failed();
+
+        _key.Run(_grain, static rig =>
+        {
+            Assert.Single(rig.Leave().Waiting);
+            return [];
+        });
+
+        Assert.Equal(AnswerKind.Granted, _key.Ask(_standby, static rig => rig.Acquire(2)));
+    }
+
     private LeaseId Hold(LockMode mode) => _key
         .Run(_grain, rig => rig.Acquire(1, mode: mode, limit: mode == LockMode.Semaphore ? 2 : 0))
         .Only(AnswerKind.Granted).Lease;

@@ -264,6 +264,7 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData("29081472 --only DirectCallers,Caching,LeaseFile")]
     [InlineData("29103065 --only DirectCallers,Caching,Redlock")]
     [InlineData("29216054 --only DirectCallers,Caching,Redlock")]
+    [InlineData("29248083 --only Permits,SecondSilo,TenantFilter,OwnStore,AnyActivation,StoreTimeouts")]
     [InlineData("29227197 --only DirectCallers,StoreTimeouts,Redlock,MasterRestarts")]
     [InlineData(
         "29109408 --only ProtocolCallers,DirectCallers,Upgrades,Permits,Caching,ShortTtls,SecondSilo,ThirdSilo,"
