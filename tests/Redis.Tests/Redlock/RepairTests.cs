@@ -259,6 +259,26 @@ public sealed class RepairTests
         Assert.Equal(value, await rig.Server.GetAsync(Key));
     }
 
+    /// <summary>The restarted master cannot show that the lease has ended. In a later epoch, another activation has
+    /// added a hold, and may have had that master's vote.</summary>
+    [RedisTheory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task Removal_ThatAMasterMissedBesideARestartedOne_IsRepeatedWithItsCondition(int epoch, bool isRemoved)
+    {
+        await using var rig = await QuorumRig.StartAsync();
+        var placed = Commands.Place("k", Lease with { TokenBlock = epoch });
+        await WriteAsync(GuardsOf(await OpenAsync(rig)).Take(1), placed);
+        await rig.Servers[2].AskAsync($"DEL {QuorumMarker.Key}");
+        var store = rig.Store(QuorumRig.Excluding);
+        await store.UntilStatusAsync(Voter, Voter, Young);
+        var removal = new StoreEffect { Lease = Lease.Lease, OldEpoch = 1, OldLeftAtMost = TimeSpan.MaxValue };
+
+        await RepairAsync(store, Commands.Release("k", removal));
+
+        Assert.Equal(isRemoved ? null : Lease.Lease.Reveal(), await rig.Server.GetAsync(Key));
+    }
+
     private static IReadOnlyList<QuorumGuard> GuardsOf(ILeaseStore store) => ((RedlockLeaseStore)store).Voters;
 
     private static async Task WriteAsync(IEnumerable<QuorumGuard> guards, LeaseCommand command)

@@ -265,6 +265,10 @@ public sealed class SwarmTests(SimulationProcess process, ITestOutputHelper outp
     [InlineData("29103065 --only DirectCallers,Caching,Redlock")]
     [InlineData("29216054 --only DirectCallers,Caching,Redlock")]
     [InlineData("29248083 --only Permits,SecondSilo,TenantFilter,OwnStore,AnyActivation,StoreTimeouts")]
+    [InlineData(
+        "29322715 --only DirectCallers,Upgrades,Permits,NestedScopes,SavedLocks,Handoffs,Caching,Revokes,SecondSilo,"
+        + "ThirdSilo,TenantFilter,FastDetection,SiloPauses,StoreTimeouts,CoincidingFaults,Redlock,MasterRestarts,"
+        + "Crowds")]
     [InlineData("29227197 --only DirectCallers,StoreTimeouts,Redlock,MasterRestarts")]
     [InlineData(
         "29109408 --only ProtocolCallers,DirectCallers,Upgrades,Permits,Caching,ShortTtls,SecondSilo,ThirdSilo,"

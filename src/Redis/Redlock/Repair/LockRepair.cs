@@ -44,10 +44,8 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
         var wanted = needsLease ? missed.Lease : superseded;
         var votes = Array.FindAll(states, state => state.Held == wanted.Reveal() && state.IsLease);
         var ended = superseded.IsNone ? EarlierLeaseOf(seen, votes) : superseded;
-        if (!ended.IsNone && IsMissingOnMajority(ended, states))
+        if (!ended.IsNone && RemovalOf(ended, missed, seen, states) is { } removal)
         {
-            // The removal fails if the lease has been extended or written again since it was read.
-            var removal = commands.Remove(missed.Key, ended, seen.Left, seen.Counter.Value);
             await target.Master.RunAsync(removal, timeout).ConfigureAwait(false);
             return hasRemoved
                 ? RepairOutcome.Incomplete
@@ -83,6 +81,20 @@ internal sealed class LockRepair(QuorumGuard target, QuorumGuard[] others, Redis
         && LeaseId.TryParse(seen.Held, out var earlier)
             ? earlier
             : default;
+
+    /// <summary>The command that removes a lease from the target, or null if the lease may still be held.</summary>
+    private LeaseCommand? RemovalOf(LeaseId lease, MissedChanges missed, MasterState seen, MasterState[] states)
+    {
+        if (IsMissingOnMajority(lease, states))
+        {
+            // This fails if the lease has been extended or written again since it was read.
+            return commands.Remove(missed.Key, lease, seen.Left, seen.Counter.Value);
+        }
+
+        // Too few masters can vote, so the lock is blocked. The missed command keeps its own conditions, and is as safe
+        // as if it had arrived late.
+        return Array.Exists(states, state => state.HasUnderAnyId(lease)) ? null : missed.RemovalOf(lease);
+    }
 
     /// <summary>A placeholder may stand for the lease.</summary>
     private bool IsMissingOnMajority(LeaseId lease, MasterState[] states) =>

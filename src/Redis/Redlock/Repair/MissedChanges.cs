@@ -14,6 +14,10 @@ internal sealed class MissedChanges(LockKey key)
     /// <summary>When the latest round that wrote a lease began.</summary>
     private TimeSpan _writtenAt = TimeSpan.MinValue;
 
+    /// <summary>The first removal that was missed. A master that has stopped answering has none of the later leases.
+    /// </summary>
+    private LeaseCommand? _removal;
+
     public LockKey Key => key;
 
     /// <summary>The lease that was granted or renewed last; none if it has ended.</summary>
@@ -31,12 +35,16 @@ internal sealed class MissedChanges(LockKey key)
 
     public bool IsEmpty => Lease.IsNone && _superseded.Count == 0;
 
+    /// <summary>The command that has removed a lease from the majority, or null if it was not kept.</summary>
+    public LeaseCommand? RemovalOf(LeaseId lease) => _removal?.Superseded == lease ? _removal : null;
+
     /// <param name="startedAt">When its round began. The master's calls can fail in any order.</param>
     public void Add(LeaseCommand missed, bool wasSent, TimeSpan startedAt)
     {
         if (!(_isLeaseUnsent && missed.Superseded == Lease))
         {
             AddSuperseded(missed.Superseded);
+            _removal ??= missed.Verb.IsVote || missed.Superseded.IsNone ? null : missed;
         }
 
         if (missed.Verb.IsVote && missed.Lease != Lease)
@@ -68,6 +76,7 @@ internal sealed class MissedChanges(LockKey key)
     public void Add(MissedChanges later)
     {
         later._superseded.ForEach(AddSuperseded);
+        _removal ??= later._removal;
         if (!later.Lease.IsNone && later._writtenAt >= _writtenAt)
         {
             AddSuperseded(Lease == later.Lease ? default : Lease);
