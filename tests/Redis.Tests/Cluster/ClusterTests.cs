@@ -24,6 +24,19 @@ public sealed class ClusterTests(ClusterFixture cluster) : IClassFixture<Cluster
         Assert.All(renewed, static reply => Assert.Equal(RenewOutcome.Renewed, reply.Outcome));
     }
 
+    /// <summary>A subscription counts as active only while the client library names its server.</summary>
+    [RedisFact]
+    public async Task RecallChannel_OnACluster_AllowsCaching()
+    {
+        await using var rig = new RedisRig { Servers = [] };
+        var store = rig.Store(
+            options => options with { Masters = [$"{cluster.Redis.ConnectionString},{PatientRedis.Words}"] });
+        await store.WarmAsync();
+        var recalls = (ILeaseRecallChannel)store;
+
+        await Poll.UntilAsync(recalls.AllowsCachingWithoutServer, "the subscription", LockRequests.Patience);
+    }
+
     [RedisFact]
     public async Task Lock_WhoseSlotMoves_IsRenewedAllTheTimeAndPassesToItsWaiter()
     {

@@ -184,28 +184,25 @@ public sealed class SubscriptionTests : OneRedisTestBase
         var clock = new SimClock();
         var store = await StoreOverAsync(await Rig.ConnectAsync(), clock);
         var recalls = (ILeaseRecallChannel)store;
-        await WaitOnceAsync(store);
-        await Poll.UntilAsync(recalls.AllowsCachingWithoutServer, "the recall channel", LockRequests.Patience);
-        await UntilChannelsAsync(QueueChannel, 2);
+        await Poll.UntilAsync(ListensAsync, "both channels", LockRequests.Patience);
 
         await Plain.ExecuteAsync("ACL", "SETUSER", "default", "resetchannels");
-        await Poll.UntilAsync(
-            async () => $"{await Plain.ExecuteAsync("INFO", "errorstats")}".Contains("NOPERM", StringComparison.Ordinal),
-            "the refusal",
-            LockRequests.Patience);
+        await Poll.UntilAsync(HasRefusedAsync, "the refusal", LockRequests.Patience);
         Assert.False(recalls.AllowsCachingWithoutServer());
         await Plain.ExecuteAsync("ACL", "SETUSER", "default", "allchannels");
 
-        await Poll.UntilAsync(
-            async () =>
-            {
-                clock.Advance(TimeSpan.FromSeconds(1));
-                await WaitOnceAsync(store);
-                return recalls.AllowsCachingWithoutServer()
-                    && (await Plain.ExecuteAsync("PUBSUB", "CHANNELS", QueueChannel)).Length == 2;
-            },
-            "both channels",
-            LockRequests.Patience);
+        await Poll.UntilAsync(ListensAsync, "both channels again", LockRequests.Patience);
+
+        async Task<bool> HasRefusedAsync() =>
+            $"{await Plain.ExecuteAsync("INFO", "errorstats")}".Contains("NOPERM", StringComparison.Ordinal);
+
+        async Task<bool> ListensAsync()
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            await WaitOnceAsync(store);
+            return recalls.AllowsCachingWithoutServer()
+                && (await Plain.ExecuteAsync("PUBSUB", "CHANNELS", QueueChannel)).Length == 2;
+        }
     }
 
     [RedisFact]

@@ -21,8 +21,6 @@ internal sealed class ChannelListener(string name, Action<RedisChannel, RedisVal
     private TimeSpan _retryAt;
     private TimeSpan _retry;
 
-    private TimeSpan NextRetry => _retry < LongestRetry ? 2 * _retry : _retry;
-
     /// <summary>The full name of a process's channel, up to its ticket or address, which a script appends.</summary>
     public static RedisValue PrefixOfNames(string keyPrefix, int database) =>
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"__keyspace@{database}__:{keyPrefix}~"));
@@ -48,7 +46,7 @@ internal sealed class ChannelListener(string name, Action<RedisChannel, RedisVal
             }
             else if (_subscription.HasFailed && _retryAt <= time.Monotonic())
             {
-                Subscribe(connection, _subscription.Confirmation.IsFaulted ? NextRetry : FirstRetry);
+                Subscribe(connection, _retry < LongestRetry ? 2 * _retry : _retry);
             }
 
             return _subscription;
